@@ -34,17 +34,24 @@
     <module>server/quorum</module>
     <module>server/replication</module>
     <module>server/coordinator</module>
-    <module>server/queue</module>
-    <module>server/tiering</module>
     <module>server/s3</module>
     <module>server/http</module>
-    <module>server/registry</module>
+    <module>server/config</module>
+    <module>server/listeners</module>
+    <module>server/cluster</module>
+    <module>server/ops</module>
     <module>lab/checker</module>
     <module>server/broker</module>
+    <module>server/queue</module>
+    <module>server/registry</module>
+    <module>server/undelete</module>
+    <module>server/tiering</module>
+    <module>server/observe</module>
+    <module>server/main</module>
+    <module>lab/scenarios</module>
     <module>test</module>
     <module>test/spring</module>
     <module>server/nodes</module>
-    <module>server/ops</module>
     <module>server/rest</module>
     <module>server/console</module>
     <module>cli</module>
@@ -199,6 +206,12 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-broker</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-checker</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -260,6 +273,36 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-listeners</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-undelete</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-observe</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-main</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -18,7 +18,7 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-broker</artifactId>
+      <artifactId>millrace-main</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>

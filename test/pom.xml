@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-broker</artifactId>
+      <artifactId>millrace-main</artifactId>
       <exclusions>
         <!-- The consensus engine, which a node that is alone does not use. -->
         <exclusion>

@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
+      <artifactId>millrace-ops</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
       <artifactId>millrace-bucket</artifactId>
     </dependency>
     <!-- For the plain download that cold reads are compared with. -->

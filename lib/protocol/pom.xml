@@ -123,6 +123,10 @@
                 <argument>--error-codes</argument>
                 <argument>${project.build.directory}/kafka/jars</argument>
                 <argument>--api-keys</argument>
+                <argument>--schemas</argument>
+                <argument>${project.basedir}/src/main/schemas/own</argument>
+                <argument>--own-fields</argument>
+                <argument>${maven.multiModuleProjectDirectory}/lib/protocol/src/main/schemas/own/fields.json</argument>
                 <argument>--package</argument>
                 <argument>io.millrace.protocol.message</argument>
                 <argument>--out</argument>

@@ -188,6 +188,8 @@
                 <argument>io.millrace.generator.Generator</argument>
                 <argument>--schemas</argument>
                 <argument>${project.build.directory}/kafka/share/${kafka.version}/common/message</argument>
+                <argument>--own-fields</argument>
+                <argument>${maven.multiModuleProjectDirectory}/lib/protocol/src/main/schemas/own/fields.json</argument>
                 <argument>--package</argument>
                 <argument>io.millrace.coordinator.share.record</argument>
                 <argument>--out</argument>

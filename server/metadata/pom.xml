@@ -107,6 +107,8 @@
                 <argument>${project.build.directory}/kafka/schemas/${kafka.version}/common/metadata</argument>
                 <argument>--schemas</argument>
                 <argument>${project.basedir}/src/main/schemas</argument>
+                <argument>--own-fields</argument>
+                <argument>${maven.multiModuleProjectDirectory}/lib/protocol/src/main/schemas/own/fields.json</argument>
                 <argument>--package</argument>
                 <argument>io.millrace.metadata.record</argument>
                 <argument>--out</argument>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-broker</artifactId>
+      <artifactId>millrace-listeners</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
@@ -43,11 +43,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId>
-      <artifactId>millrace-test</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

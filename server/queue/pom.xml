@@ -8,37 +8,44 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>millrace-queue</artifactId>
-  <name>Millrace queue</name>
-  <description>Delivery of records to share groups: locks, key order, retries, schedules, dead letters</description>
+  <name>Millrace queues</name>
+  <description>Share groups: their APIs, and delivery with locks, key order, retries, schedules and dead letters</description>
+
+  <properties>
+    <!-- What the simulator needs: see its README. -->
+    <test.jvm.flags>-Xmx2g --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</test.jvm.flags>
+  </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-host</artifactId>
+      <artifactId>millrace-broker</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-protocol</artifactId>
+      <artifactId>millrace-broker</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-storage</artifactId>
+      <artifactId>millrace-simulator</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-metadata</artifactId>
+      <artifactId>millrace-checker</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-replication</artifactId>
+      <artifactId>millrace-ops</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.millrace</groupId>
-      <artifactId>millrace-coordinator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

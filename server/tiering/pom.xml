@@ -9,36 +9,49 @@
   </parent>
   <artifactId>millrace-tiering</artifactId>
   <name>Millrace tiering</name>
-  <description>The archive in an object store: tiered storage, backup and restore</description>
+  <description>The object store: tiered topics, backup and restore</description>
+
+  <properties>
+    <!-- What the simulator needs: see its README. -->
+    <test.jvm.flags>-Xmx2g --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</test.jvm.flags>
+  </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-host</artifactId>
+      <artifactId>millrace-broker</artifactId>
+    </dependency>
+    <dependency>
+      <!-- A deleted topic stays in the store for as long as in the trash. -->
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-undelete</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-protocol</artifactId>
+      <artifactId>millrace-broker</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-storage</artifactId>
+      <artifactId>millrace-simulator</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-metadata</artifactId>
+      <artifactId>millrace-checker</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-replication</artifactId>
+      <artifactId>millrace-ops</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.millrace</groupId>
-      <artifactId>millrace-coordinator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

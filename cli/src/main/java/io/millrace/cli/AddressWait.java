@@ -1,7 +1,7 @@
 package io.millrace.cli;
 
-import io.millrace.broker.config.Listener;
-import io.millrace.broker.config.NetworkConfig;
+import io.millrace.config.Listener;
+import io.millrace.config.NetworkConfig;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;

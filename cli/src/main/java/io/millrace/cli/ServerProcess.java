@@ -1,13 +1,14 @@
 package io.millrace.cli;
 
 import io.millrace.broker.BrokerServer;
-import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.config.Listener;
 import io.millrace.cli.console.NodeApplication;
 import io.millrace.cli.environment.ImageVariables;
+import io.millrace.config.BrokerConfig;
+import io.millrace.config.Listener;
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import io.millrace.host.jdk.JdkHost;
+import io.millrace.main.AllFeatures;
 import io.millrace.metadata.LaterRecordException;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.protocol.record.NativeCodecs;
@@ -60,7 +61,11 @@ final class ServerProcess {
     this.host = new JdkHost(ServerProcess::taskFailed, backlog);
     this.broker =
         new BrokerServer(
-            host, config, new ProcessMetrics(), users -> NodeApplication.of(host, users));
+            host,
+            config,
+            AllFeatures.LIST,
+            new ProcessMetrics(),
+            users -> NodeApplication.of(host, users));
   }
 
   /// Runs a server until a signal ends the process. Returns only if it could not be started.

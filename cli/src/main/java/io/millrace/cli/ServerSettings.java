@@ -1,13 +1,13 @@
 package io.millrace.cli;
 
-import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.config.Machine;
-import io.millrace.broker.config.ServerProperties;
 import io.millrace.cli.environment.ImageFiles;
 import io.millrace.cli.environment.ImageVariables;
 import io.millrace.cli.environment.OwnVariables;
 import io.millrace.cli.environment.ZooKeeperClaim;
 import io.millrace.cli.text.UserFiles;
+import io.millrace.config.BrokerConfig;
+import io.millrace.config.Machine;
+import io.millrace.config.ServerProperties;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;

@@ -3,10 +3,10 @@ package io.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.config.Listener;
-import io.millrace.broker.config.Machine;
-import io.millrace.broker.config.ServerProperties;
+import io.millrace.config.BrokerConfig;
+import io.millrace.config.Listener;
+import io.millrace.config.Machine;
+import io.millrace.config.ServerProperties;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;

@@ -2,9 +2,9 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.config.Machine;
-import io.millrace.broker.config.ServerProperties;
+import io.millrace.config.BrokerConfig;
+import io.millrace.config.Machine;
+import io.millrace.config.ServerProperties;
 import io.millrace.metadata.config.TopicConfigs;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

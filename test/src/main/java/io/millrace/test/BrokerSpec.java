@@ -1,8 +1,8 @@
 package io.millrace.test;
 
-import io.millrace.broker.config.ServerProperties;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.error.ClientException;
+import io.millrace.config.ServerProperties;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.millrace.test;
 
-import io.millrace.broker.api.record.RecordRefusals;
-import io.millrace.broker.api.topic.TopicRefusals;
+import io.millrace.listeners.request.RecordRefusals;
+import io.millrace.listeners.request.TopicRefusals;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AddPartitionsToTxnRequest;

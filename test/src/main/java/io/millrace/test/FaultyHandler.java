@@ -1,11 +1,11 @@
 package io.millrace.test;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Followers;
-import io.millrace.broker.request.HandlerDecorator;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Followers;
+import io.millrace.listeners.request.HandlerDecorator;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiVersionsRequest;
 import io.millrace.protocol.message.ErrorCode;

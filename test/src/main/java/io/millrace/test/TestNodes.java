@@ -1,15 +1,16 @@
 package io.millrace.test;
 
 import io.millrace.broker.BrokerServer;
-import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.config.Machine;
-import io.millrace.broker.config.ServerProperties;
-import io.millrace.broker.metadata.MetadataLogFactory;
-import io.millrace.broker.metadata.QuorumLogs;
-import io.millrace.broker.request.ApiHandler;
+import io.millrace.cluster.metadata.MetadataLogFactory;
+import io.millrace.cluster.metadata.QuorumLogs;
+import io.millrace.config.BrokerConfig;
+import io.millrace.config.Machine;
+import io.millrace.config.ServerProperties;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.main.AllFeatures;
 import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.Uuid;
@@ -89,7 +90,8 @@ final class TestNodes {
     boolean isController = id == CONTROLLER;
     MetadataLogFactory logs = isController ? this::openKeptLog : new QuorumLogs();
     BrokerServer server =
-        new BrokerServer(host, config, logs, isController ? UnaryOperator.identity() : gate);
+        new BrokerServer(
+            host, config, AllFeatures.LIST, logs, isController ? UnaryOperator.identity() : gate);
     server.start();
     running.put(id, server);
     if (!isController) {

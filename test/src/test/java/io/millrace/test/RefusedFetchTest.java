@@ -2,16 +2,16 @@ package io.millrace.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.HandlerDecorator;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.Topic;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.jdk.JdkHost;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.HandlerDecorator;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;

@@ -22,6 +22,11 @@ record Field(
     return !versions.nullable().isEmpty();
   }
 
+  boolean isList() {
+    return type instanceof FieldType.Array
+        || (type instanceof FieldType.Data data && data.isList());
+  }
+
   /// Nullable record batches are null by default, as in Kafka.
   boolean isNullByDefault() {
     return defaultText.equals("null")
@@ -29,6 +34,9 @@ record Field(
   }
 
   String javaType() {
-    return isNullable() ? "@Nullable " + type.javaType() : type.javaType();
+    String name = type.javaType();
+    // The annotation of a qualified name comes before its last part.
+    int simple = type instanceof FieldType.Data ? name.lastIndexOf('.') + 1 : 0;
+    return isNullable() ? name.substring(0, simple) + "@Nullable " + name.substring(simple) : name;
   }
 }

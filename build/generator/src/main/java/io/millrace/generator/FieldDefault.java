@@ -11,6 +11,7 @@ final class FieldDefault {
     }
     return switch (field.type()) {
       case FieldType.Array array -> "List.of()";
+      case FieldType.Data list -> "List.of()";
       case FieldType.Struct(String name) -> name + ".DEFAULT";
       case FieldType.Scalar scalar -> scalarValue(scalar, field);
     };
@@ -26,6 +27,7 @@ final class FieldDefault {
     String condition =
         switch (field.type()) {
           case FieldType.Array array -> "!" + value + ".isEmpty()";
+          case FieldType.Data list -> "!" + value + ".isEmpty()";
           // Compares identity first. It is nearly always the same object, and the first call of a
           // record's own `equals` takes milliseconds.
           case FieldType.Struct(String name) ->
@@ -41,7 +43,7 @@ final class FieldDefault {
       case BOOL -> defaultValue.equals("true") ? "!" + value : value;
       case INT8, INT16, UINT16, INT32, UINT32, INT64, FLOAT64 -> value + " != " + defaultValue;
       case UUID -> "!" + value + ".isZero()";
-      case STRING ->
+      case STRING, TEXT ->
           field.defaultText().isEmpty()
               ? "!" + value + ".isEmpty()"
               : "!" + value + ".equals(" + defaultValue + ")";
@@ -63,7 +65,7 @@ final class FieldDefault {
         case INT64 -> integer(text, Long.MIN_VALUE, Long.MAX_VALUE) + "L";
         case FLOAT64 -> text.isEmpty() ? "0.0" : Double.toString(Double.parseDouble(text));
         case UUID -> only("", text, "Uuid.ZERO");
-        case STRING -> JavaText.literal(text);
+        case STRING, TEXT -> JavaText.literal(text);
         case BYTES -> only("", text, "ByteBuffer.allocate(0)");
         case RECORDS -> only("", text, "RecordData.EMPTY");
       };

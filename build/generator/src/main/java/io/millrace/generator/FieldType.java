@@ -14,6 +14,12 @@ sealed interface FieldType {
   boolean canBeNull();
 
   static FieldType parse(String text) {
+    if (text.startsWith("...")) {
+      return new Data(text.substring(3), true);
+    }
+    if (text.startsWith("=")) {
+      return new Data(text.substring(1), false);
+    }
     if (text.startsWith("[]")) {
       return new Array(parse(text.substring(2)));
     }
@@ -40,6 +46,8 @@ sealed interface FieldType {
     FLOAT64("float64", "Float64", "double", "Double", 8),
     UUID("uuid", "Uuid", "Uuid", "Uuid", 16),
     STRING("string", "String", "String", "String", 1),
+    /// UTF-8 up to the end of its tagged field.
+    TEXT("text", "Text", "String", "String", 0),
     BYTES("bytes", "Bytes", "ByteBuffer", "ByteBuffer", 1),
     RECORDS("records", "Records", "RecordData", "RecordData", 1);
 
@@ -94,6 +102,25 @@ sealed interface FieldType {
     @Override
     public boolean canBeNull() {
       return true;
+    }
+  }
+
+  /// A data message of the protocol module, which messages of every module can share.
+  ///
+  /// @param isList whether any number of them follow each other, up to the end of a tagged field
+  record Data(String name, boolean isList) implements FieldType {
+    String className() {
+      return "io.millrace.protocol.message." + name;
+    }
+
+    @Override
+    public String javaType() {
+      return isList ? "List<" + className() + ">" : className();
+    }
+
+    @Override
+    public boolean canBeNull() {
+      return !isList;
     }
   }
 

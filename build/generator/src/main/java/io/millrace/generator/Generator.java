@@ -35,8 +35,12 @@ public final class Generator {
       sources.add("ErrorCode", ErrorCodeSource.of(options.packageName(), errors));
     }
     List<MessageSchema> messages = new ArrayList<>();
+    OwnFields own =
+        options.ownFields().isPresent()
+            ? OwnFields.parse(Files.readString(options.ownFields().get()))
+            : OwnFields.NONE;
     for (Path folder : options.schemas()) {
-      messages.addAll(readAll(folder));
+      messages.addAll(readAll(folder, own));
     }
     for (MessageSchema message : messages) {
       sources.add(message.name(), MessageSource.of(options.packageName(), message));
@@ -54,15 +58,18 @@ public final class Generator {
     sources.write();
   }
 
-  private static List<MessageSchema> readAll(Path folder) throws IOException {
+  private static List<MessageSchema> readAll(Path folder, OwnFields own) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.list(folder)) {
-      files = all.filter(file -> file.toString().endsWith(".json")).sorted().toList();
+      files =
+          all.filter(file -> file.toString().endsWith(".json") && !file.endsWith(OwnFields.FILE))
+              .sorted()
+              .toList();
     }
     List<MessageSchema> messages = new ArrayList<>();
     for (Path file : files) {
       try {
-        SchemaReader.read(Files.readString(file)).ifPresent(messages::add);
+        SchemaReader.read(Files.readString(file), own).ifPresent(messages::add);
       } catch (InvalidSchemaException e) {
         throw new InvalidSchemaException(file + ": " + e.getMessage());
       }

@@ -68,6 +68,7 @@ record MessageSchema(
       case FieldType.Scalar scalar -> scalar == FieldType.Scalar.RECORDS;
       case FieldType.Array(FieldType element) -> carriesRecords(element);
       case FieldType.Struct(String name) -> carriesRecords(struct(name));
+      case FieldType.Data data -> false;
     };
   }
 
@@ -80,6 +81,7 @@ record MessageSchema(
     return switch (type) {
       case FieldType.Scalar scalar -> scalar.minimumSize;
       case FieldType.Array array -> 1;
+      case FieldType.Data data -> 0;
       case FieldType.Struct(String name) -> {
         StructSchema struct = struct(name);
         int size = 0;

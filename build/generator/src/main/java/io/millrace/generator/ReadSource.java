@@ -71,6 +71,12 @@ final class ReadSource {
     String target = "builder." + field.name() + " = ";
     switch (field.type()) {
       case FieldType.Scalar scalar -> out.line(target + scalar(scalar, nullable, flexible) + ";");
+      case FieldType.Data data ->
+          out.line(
+              target
+                  + (data.isList()
+                      ? "reader.readToEnd(each -> " + data.className() + ".read(each, (short) 0));"
+                      : data.className() + ".read(reader, (short) 0);"));
       case FieldType.Struct(String name) -> {
         String read = name + ".read(reader, version)";
         if (nullable.isNever()) {
@@ -111,8 +117,8 @@ final class ReadSource {
           "reader.read"
               + ScalarLists.methodName(scalar)
               + (scalar.hasLength() ? "(" + count + ", " + flexible + ")" : "(" + count + ")");
-      case FieldType.Array array ->
-          throw new InvalidSchemaException("arrays of arrays are not supported");
+      case FieldType.Array _, FieldType.Data _ ->
+          throw new InvalidSchemaException("arrays hold only scalars and structs");
     };
   }
 

@@ -8,7 +8,7 @@ final class ScalarLists {
   static String methodName(FieldType.Scalar element) {
     return switch (element) {
       case INT8, INT16, INT32, INT64, UUID, STRING -> element.methodName + "List";
-      case BOOL, UINT16, UINT32, FLOAT64, BYTES, RECORDS ->
+      case BOOL, UINT16, UINT32, FLOAT64, BYTES, TEXT, RECORDS ->
           throw new InvalidSchemaException(
               "arrays of "
                   + element.schemaName

@@ -71,33 +71,38 @@ final class SchemaReader {
   private final String message;
   private final Versions valid;
   private final Versions flexible;
+  private final OwnFields own;
   private final Map<String, JsonNode> commonStructs = new LinkedHashMap<>();
   private final Map<String, StructSchema> structs = new LinkedHashMap<>();
 
   /// The names of all fields of the message and its structs, as in the schema.
   private final Set<String> fieldNames = new HashSet<>();
 
-  private SchemaReader(String message, Versions valid, Versions flexible) {
+  private SchemaReader(String message, Versions valid, Versions flexible, OwnFields own) {
+    this.own = own;
     this.message = message;
     this.valid = valid;
     this.flexible = flexible;
   }
 
-  /// Reads the schema in `json`. Empty if no version of the message is valid any more.
-  static Optional<MessageSchema> read(String json) {
-    JsonNode root;
+  static JsonNode parse(String json) {
     try {
-      root = MAPPER.readTree(json);
+      return MAPPER.readTree(json);
     } catch (JsonProcessingException e) {
       throw new InvalidSchemaException("invalid JSON: " + e.getMessage());
     }
+  }
+
+  /// Reads the schema in `json`. Empty if no version of the message is valid any more.
+  static Optional<MessageSchema> read(String json, OwnFields own) {
+    JsonNode root = parse(json);
     String name = text(root, "name", "");
     Versions valid = Versions.parse(text(root, "validVersions", "none"));
     if (valid.isEmpty()) {
       return Optional.empty();
     }
     Versions flexible = Versions.parse(text(root, "flexibleVersions", "none"));
-    return Optional.of(new SchemaReader(name, valid, flexible.intersect(valid)).message(root));
+    return Optional.of(new SchemaReader(name, valid, flexible.intersect(valid), own).message(root));
   }
 
   private MessageSchema message(JsonNode root) {
@@ -125,7 +130,10 @@ final class SchemaReader {
     List<Field> result = new ArrayList<>();
     Set<String> names = new HashSet<>();
     Set<Integer> tags = new HashSet<>();
-    for (JsonNode json : fields) {
+    List<JsonNode> all = new ArrayList<>();
+    fields.forEach(all::add);
+    all.addAll(own.of(message, name));
+    for (JsonNode json : all) {
       Field field = field(json, possible);
       if (!names.add(field.name())) {
         throw new InvalidSchemaException(message + ": " + name + " has two " + field.name());

@@ -258,7 +258,7 @@ final class StructSource {
     out.blank();
     out.line("private Builder() {}");
     for (Field field : struct.fields()) {
-      boolean isList = field.type() instanceof FieldType.Array;
+      boolean isList = field.isList();
       String copy = isList ? "List.copyOf(" + field.name() + ")" : field.name();
       setter(
           field.javaType(),

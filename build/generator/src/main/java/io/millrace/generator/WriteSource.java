@@ -83,6 +83,12 @@ final class WriteSource {
         out.line(writer + method + scalar.methodName + "(" + arguments + ");");
       }
       case FieldType.Struct struct -> struct(field, writer, nullable);
+      case FieldType.Data data ->
+          out.line(
+              value
+                  + (data.isList()
+                      ? ".forEach(each -> each.write(" + writer + ", (short) 0));"
+                      : ".write(" + writer + ", (short) 0);"));
       case FieldType.Array(FieldType element) -> {
         if (field.isNullable()) {
           out.open("if (" + value + " == null)");
@@ -132,8 +138,8 @@ final class WriteSource {
                   + "("
                   + (scalar.hasLength() ? value + ", " + flexible : value)
                   + ");");
-      case FieldType.Array array ->
-          throw new InvalidSchemaException("arrays of arrays are not supported");
+      case FieldType.Array _, FieldType.Data _ ->
+          throw new InvalidSchemaException("arrays hold only scalars and structs");
     }
   }
 

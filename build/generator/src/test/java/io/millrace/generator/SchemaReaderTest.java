@@ -8,7 +8,9 @@ import org.junit.jupiter.api.Test;
 class SchemaReaderTest {
   @Test
   void aMessageWithoutValidVersionsIsGone() {
-    assertThat(SchemaReader.read("{'name': 'Old', 'validVersions': 'none'}".replace('\'', '"')))
+    assertThat(
+            SchemaReader.read(
+                "{'name': 'Old', 'validVersions': 'none'}".replace('\'', '"'), OwnFields.NONE))
         .isEmpty();
   }
 
@@ -71,7 +73,7 @@ class SchemaReaderTest {
     String json =
         "{'apiKey': 36, 'type': 'request', 'name': 'SaslAuthenticateRequest',"
             + " 'validVersions': '0', 'fields': []}";
-    assertThatThrownBy(() -> SchemaReader.read(json.replace('\'', '"')))
+    assertThatThrownBy(() -> SchemaReader.read(json.replace('\'', '"'), OwnFields.NONE))
         .isInstanceOf(InvalidSchemaException.class)
         .hasMessageContaining("SaslAuthenticateRequest.AuthBytes is listed for redaction");
   }
@@ -95,6 +97,10 @@ class SchemaReaderTest {
             + " 'fields': [{"
             + field
             + "}]}";
-    return SchemaReader.read(json.replace('\'', '"')).orElseThrow().body().fields().getFirst();
+    return SchemaReader.read(json.replace('\'', '"'), OwnFields.NONE)
+        .orElseThrow()
+        .body()
+        .fields()
+        .getFirst();
   }
 }

@@ -1,7 +1,7 @@
 package io.millrace.cli.backup;
 
 import io.millrace.cli.cluster.AdminCommand;
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;

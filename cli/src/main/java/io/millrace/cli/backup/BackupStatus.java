@@ -2,7 +2,7 @@ package io.millrace.cli.backup;
 
 import io.millrace.cli.cluster.AdminCommand;
 import io.millrace.cli.cluster.StoreReport;
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.message.DescribeArchiveResponse;
 import java.io.IOException;
 import java.io.PrintWriter;

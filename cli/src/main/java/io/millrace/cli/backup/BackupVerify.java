@@ -2,8 +2,8 @@ package io.millrace.cli.backup;
 
 import io.millrace.cli.cluster.AdminCommand;
 import io.millrace.cli.stored.VerifyTable;
-import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.host.jdk.JdkHost;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DescribeArchiveResponse;
 import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;

@@ -4,7 +4,7 @@ import io.millrace.cli.cluster.AdminCommand;
 import io.millrace.cli.stored.VerifyTable;
 import io.millrace.cli.text.Summary;
 import io.millrace.client.error.ClientException;
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.RestoreClusterResponse;
 import io.millrace.schema.text.Printable;

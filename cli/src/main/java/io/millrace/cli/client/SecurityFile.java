@@ -1,7 +1,7 @@
 package io.millrace.cli.client;
 
-import io.millrace.broker.config.ConfigProviders;
 import io.millrace.cli.text.UserFiles;
+import io.millrace.config.ConfigProviders;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.security.ClientSecurity;
 import java.io.IOException;

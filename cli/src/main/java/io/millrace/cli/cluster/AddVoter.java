@@ -1,7 +1,7 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.host.Net;
+import io.millrace.ops.cluster.ClusterOperations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;

@@ -1,7 +1,7 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.client.internal.admin.ClusterOperations;
 import io.millrace.host.Net;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
@@ -121,7 +121,7 @@ final class ClusterStatus extends AdminCommand {
       brokers.add(id);
       PartitionReport.Load load = report.load(id);
       String rack = broker.rack();
-      BrokerMode mode = BrokerMode.in(broker.unknownTaggedFields(), BrokerMode.NORMAL);
+      BrokerMode mode = BrokerMode.forId(broker.mode()).orElse(BrokerMode.NORMAL);
       out.printf(
           row,
           id,

@@ -1,7 +1,6 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.text.Table;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.PrintWriter;
@@ -27,15 +26,12 @@ final class DirectoryTable {
       String problem =
           directory.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
               ? "has failed, and is offline until the node restarts"
-              : OwnField.IMPAIRMENT.textIn(directory.unknownTaggedFields());
+              : directory.impairment();
       if (!problem.isEmpty()) {
         impaired.add(List.of(id, directory.logDir(), problem));
         impairedNodes.add(node);
       }
-      OwnField.TRUNCATED
-          .textIn(directory.unknownTaggedFields())
-          .lines()
-          .forEach(path -> truncated.add(List.of(id, path)));
+      directory.truncated().lines().forEach(path -> truncated.add(List.of(id, path)));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.cluster.Reassignments.Target;
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;

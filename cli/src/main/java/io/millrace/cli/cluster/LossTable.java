@@ -1,7 +1,6 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.text.Table;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.PrintWriter;
@@ -29,16 +28,13 @@ final class LossTable {
       addUnknown(node);
     }
     for (DescribeLogDirsResponse.DescribeLogDirsResult directory : response.results()) {
-      journals.addAll(journals(node, OwnField.LOSSES.textIn(directory.unknownTaggedFields())));
+      journals.addAll(journals(node, directory.losses()));
       for (DescribeLogDirsResponse.DescribeLogDirsTopic topic : directory.topics()) {
         topic
             .partitions()
             .forEach(
                 partition ->
-                    add(
-                        topic.name() + "-" + partition.partitionIndex(),
-                        node,
-                        OwnField.LOSSES.textIn(partition.unknownTaggedFields())));
+                    add(topic.name() + "-" + partition.partitionIndex(), node, partition.losses()));
       }
     }
   }

@@ -1,6 +1,6 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,7 +1,6 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.text.Table;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -71,7 +70,7 @@ final class PartitionReport {
     }
     if (leader < 0 || !missing.isEmpty()) {
       String name = topic + "-" + partition.partitionIndex();
-      long sinceMs = OwnField.SINCE_MS.in(partition.unknownTaggedFields());
+      long sinceMs = partition.sinceMs();
       impaired.add(new Impaired(name, leader, isr, missing, minIsr, sinceMs));
     }
   }
@@ -111,7 +110,7 @@ final class PartitionReport {
   }
 
   private static String since(long sinceMs, Instant now, ZoneId zone) {
-    if (sinceMs == OwnField.ABSENT) {
+    if (sinceMs == -1) {
       return "unknown";
     }
     Instant since = Instant.ofEpochMilli(sinceMs);

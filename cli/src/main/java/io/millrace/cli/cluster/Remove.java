@@ -1,6 +1,6 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeQuorumResponse;
@@ -49,8 +49,7 @@ final class Remove extends AdminCommand {
         broker
             .filter(
                 each ->
-                    BrokerMode.in(each.unknownTaggedFields(), BrokerMode.NORMAL)
-                        == BrokerMode.REMOVED)
+                    BrokerMode.forId(each.mode()).orElse(BrokerMode.NORMAL) == BrokerMode.REMOVED)
             .isPresent();
     if (broker.isPresent() && !isRemoved) {
       Drain.drain(client, retries, node, out);

@@ -1,6 +1,6 @@
 package io.millrace.cli.environment;
 
-import io.millrace.broker.config.ServerProperties;
+import io.millrace.config.ServerProperties;
 import io.millrace.metadata.config.InvalidConfigException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.millrace.cli.environment;
 
-import io.millrace.broker.config.ServerProperties;
+import io.millrace.config.ServerProperties;
 import io.millrace.metadata.config.BrokerConfigs;
 import java.util.Collection;
 import java.util.List;

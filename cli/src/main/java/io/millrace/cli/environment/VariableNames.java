@@ -1,6 +1,6 @@
 package io.millrace.cli.environment;
 
-import io.millrace.broker.config.ServerProperties;
+import io.millrace.config.ServerProperties;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -1,6 +1,6 @@
 package io.millrace.cli.log;
 
-import io.millrace.broker.settings.LogLevels;
+import io.millrace.listeners.settings.LogLevels;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.SortedMap;
@@ -30,7 +30,7 @@ final class LineLoggers implements ILoggerFactory, LogLevels {
     given.put("software.amazon.awssdk", Level.ERROR);
     // At DEBUG these log every request, so they must be enabled by name, as in Kafka.
     Level quiet = threshold.toInt() > Level.INFO.toInt() ? threshold : Level.INFO;
-    given.put("io.millrace.broker.net.RequestLog", quiet);
+    given.put("io.millrace.listeners.net.RequestLog", quiet);
     given.put("io.millrace.broker.access", quiet);
   }
 

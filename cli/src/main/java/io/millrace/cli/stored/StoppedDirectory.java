@@ -1,8 +1,8 @@
 package io.millrace.cli.stored;
 
-import io.millrace.broker.settings.LogLevels;
 import io.millrace.host.Host;
 import io.millrace.host.jdk.JdkHost;
+import io.millrace.listeners.settings.LogLevels;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.schema.text.Printable;
 import io.millrace.storage.directory.LogDirectory;

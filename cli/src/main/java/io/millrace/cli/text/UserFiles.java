@@ -1,7 +1,7 @@
 package io.millrace.cli.text;
 
-import io.millrace.broker.config.PropertiesText;
-import io.millrace.broker.config.Surroundings;
+import io.millrace.config.PropertiesText;
+import io.millrace.config.Surroundings;
 import io.millrace.metadata.config.InvalidConfigException;
 import java.io.IOException;
 import java.io.StringReader;

@@ -2,7 +2,6 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,7 +25,7 @@ class LossTableTest {
                                     List.of(
                                         DescribeLogDirsResponse.DescribeLogDirsPartition.builder()
                                             .partitionIndex(3)
-                                            .unknownTaggedFields(OwnField.LOSSES.of(losses))
+                                            .losses(losses)
                                             .build()))
                                 .build()))
                     .build()))

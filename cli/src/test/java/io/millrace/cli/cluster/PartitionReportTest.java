@@ -2,7 +2,6 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,7 +25,7 @@ final class PartitionReportTest {
             .leaderId(leader)
             .replicaNodes(List.of(1, 2, 3))
             .isrNodes(isr)
-            .unknownTaggedFields(OwnField.SINCE_MS.of(sinceMs))
+            .sinceMs(sinceMs)
             .build(),
         2);
   }

@@ -2,7 +2,7 @@ package io.millrace.cli.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.settings.LogLevels;
+import io.millrace.listeners.settings.LogLevels;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
@@ -49,7 +49,7 @@ final class LineLoggersTest {
 
   @Test
   void kafkasNamesStandForTheLoggersHere() {
-    Logger requests = loggers.getLogger("io.millrace.broker.net.RequestLog");
+    Logger requests = loggers.getLogger("io.millrace.listeners.net.RequestLog");
     Logger cleaner = loggers.getLogger("io.millrace.storage.compaction.Compactor");
     loggers.set("kafka", "DEBUG");
     assertThat(cleaner.isDebugEnabled()).isTrue();

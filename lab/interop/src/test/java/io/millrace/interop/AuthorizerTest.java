@@ -3,9 +3,9 @@ package io.millrace.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bench.peer.Repository;
-import io.millrace.broker.access.AclIndex;
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.ResourceType;
+import io.millrace.listeners.access.AclIndex;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.ResourceType;
 import io.millrace.metadata.Acl;
 import java.nio.file.Files;
 import java.nio.file.Path;

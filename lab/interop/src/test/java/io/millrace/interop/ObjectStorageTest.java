@@ -6,9 +6,10 @@ import io.millrace.bench.peer.Repository;
 import io.millrace.bucket.FaultyProxy;
 import io.millrace.bucket.S3Server;
 import io.millrace.client.Client;
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeProcess;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.message.DescribeArchiveResponse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -187,7 +188,7 @@ final class ObjectStorageTest {
 
   private static DescribeArchiveResponse status(LocalCluster cluster) throws IOException {
     try (Client client = Client.connect(cluster.bootstrap())) {
-      return new ClusterOperations(client.cluster())
+      return new ClusterOperations(Machinery.of(client))
           .backup()
           .describe(Duration.ofMinutes(1))
           .orElseThrow();

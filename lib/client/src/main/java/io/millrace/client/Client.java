@@ -163,7 +163,10 @@ public final class Client implements AutoCloseable {
     return Admin.of(cluster);
   }
 
-  /// Returns the routing of single requests, for tools that need an API without a method here.
+  /// Returns the routing of single requests.
+  ///
+  /// @deprecated It exposes the client's internals, which change without notice. Use [#admin].
+  @Deprecated
   public Cluster cluster() {
     return cluster;
   }

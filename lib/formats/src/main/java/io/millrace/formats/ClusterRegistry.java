@@ -3,6 +3,7 @@ package io.millrace.formats;
 import io.millrace.client.Client;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Http;
 import io.millrace.protocol.message.ApiKey;
@@ -31,12 +32,13 @@ public final class ClusterRegistry implements Http {
   }
 
   public static Registry of(Client client) {
-    return new Registry(new ClusterRegistry(client.cluster()), RegistrySettings.builtIn());
+    return new Registry(new ClusterRegistry(Machinery.of(client)), RegistrySettings.builtIn());
   }
 
   /// Whether the cluster has a registry that holds a topic. Asking costs no broker any memory.
   public static boolean isInUse(Client client) {
-    return call(client.cluster(), SchemaRegistryRequest.builder().build(), false).status() == OK;
+    return call(Machinery.of(client), SchemaRegistryRequest.builder().build(), false).status()
+        == OK;
   }
 
   @Override

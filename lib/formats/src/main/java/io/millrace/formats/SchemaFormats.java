@@ -3,6 +3,7 @@ package io.millrace.formats;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Message;
 import io.millrace.client.Client;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.client.record.Format;
 import io.millrace.schema.Registry;
 import io.millrace.schema.RegistrySettings;
@@ -52,7 +53,7 @@ public final class SchemaFormats {
             .orElseThrow(
                 () -> new IllegalArgumentException("the settings lack schema.registry.url"));
     return new SchemaFormats(
-        new Schemas(new Registry(client.cluster().host().http(), registry)), true);
+        new Schemas(new Registry(Machinery.of(client).host().http(), registry)), true);
   }
 
   /// Returns formats that only look their schemas up, and fail if the subject lacks them.

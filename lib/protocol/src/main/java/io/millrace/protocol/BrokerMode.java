@@ -1,6 +1,5 @@
 package io.millrace.protocol;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -33,13 +32,9 @@ public enum BrokerMode {
     return Optional.empty();
   }
 
-  /// Reads [OwnField#BROKER_MODE]. Returns `otherwise` if the field is missing or unknown.
-  public static BrokerMode in(List<RawTaggedField> fields, BrokerMode otherwise) {
-    return forId(OwnField.BROKER_MODE.in(fields)).orElse(otherwise);
-  }
-
-  public List<RawTaggedField> toFields() {
-    return OwnField.BROKER_MODE.of(id);
+  /// The value for a message in which a missing field means [#NORMAL].
+  public long idUnlessNormal() {
+    return this == NORMAL ? -1 : id;
   }
 
   /// Whether the broker is on its way out of the cluster.

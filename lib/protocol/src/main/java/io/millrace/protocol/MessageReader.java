@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the protocol's primitive types from the bytes of one message.
@@ -276,6 +277,22 @@ public final class MessageReader {
     int outerLimit = buffer.limit();
     buffer.limit(buffer.position() + size);
     return outerLimit;
+  }
+
+  /// Reads the rest of a tagged field as UTF-8.
+  public String readText() {
+    countHeap(OBJECT_BYTES + buffer.remaining());
+    return decodeUtf8(buffer.remaining());
+  }
+
+  /// Reads elements up to the end of a tagged field.
+  public <T> List<T> readToEnd(Function<MessageReader, T> element) {
+    List<T> all = new ArrayList<>();
+    while (buffer.hasRemaining()) {
+      countHeap(2 * OBJECT_BYTES);
+      all.add(element.apply(this));
+    }
+    return Collections.unmodifiableList(all);
   }
 
   public void leaveTaggedField(int outerLimit) {

@@ -339,6 +339,11 @@ public final class MessageWriter {
     return scratch;
   }
 
+  /// Writes UTF-8 without a length, as the content of a tagged field.
+  public void writeText(String text) {
+    put(StandardCharsets.UTF_8.encode(text));
+  }
+
   public void endTaggedField(MessageWriter content) {
     ByteBuffer bytes = content.toByteBuffer();
     writeUnsignedVarint(bytes.remaining());

@@ -1,7 +1,5 @@
 package io.millrace.protocol;
 
-import java.util.List;
-
 /// Who decides where the replicas of a partition are.
 ///
 /// @param isPinned whether an operator has chosen the brokers, so that the balancer leaves them
@@ -11,17 +9,13 @@ public record Placement(boolean isPinned, boolean isBalancing, boolean isThrottl
   public static final Placement FREE = new Placement(false, false, false);
   public static final Placement PINNED = new Placement(true, false, false);
 
-  /// Reads [OwnField#PLACEMENT]. Returns `otherwise` if the field is missing.
-  public static Placement in(List<RawTaggedField> fields, Placement otherwise) {
-    long bits = OwnField.PLACEMENT.in(fields);
-    return bits == OwnField.ABSENT
-        ? otherwise
-        : new Placement((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0);
+  /// Reads the field of a message. Returns `otherwise` if it is missing.
+  public static Placement ofBits(long bits, Placement otherwise) {
+    return bits < 0 ? otherwise : new Placement((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0);
   }
 
-  public List<RawTaggedField> toFields() {
-    return OwnField.PLACEMENT.of(
-        (isPinned ? 1 : 0) | (isBalancing ? 2 : 0) | (isThrottled ? 4 : 0));
+  public long bits() {
+    return (isPinned ? 1 : 0) | (isBalancing ? 2 : 0) | (isThrottled ? 4 : 0);
   }
 
   /// The placement once no reassignment is in progress.

@@ -1,13 +1,12 @@
 package io.millrace.broker;
 
-import io.millrace.broker.config.ListenerSecurity;
-import io.millrace.broker.config.NetworkConfig;
-import io.millrace.broker.config.SaslSettings;
-import io.millrace.broker.listeners.Listeners;
-import io.millrace.broker.login.ListenerAuthenticator;
-import io.millrace.broker.login.NodeCredentials;
-import io.millrace.broker.login.TokenSecrets;
-import io.millrace.broker.login.Users;
+import io.millrace.cluster.Node;
+import io.millrace.config.NetworkConfig;
+import io.millrace.listeners.Listeners;
+import io.millrace.listeners.login.ListenerAuthenticator;
+import io.millrace.listeners.login.NodeCredentials;
+import io.millrace.listeners.login.TokenSecrets;
+import io.millrace.listeners.login.Users;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
@@ -76,30 +75,9 @@ final class Authentication {
         .stream().anyMatch(users -> users.verifyPassword(user, password));
   }
 
-  /// The passwords with which nodes authenticate to each other, by user.
-  Map<String, String> nodePasswords() {
-    TreeMap<String, String> passwords = new TreeMap<>();
-    for (SaslSettings logins : betweenNodes()) {
-      logins
-          .ownUser()
-          .ifPresent(
-              user ->
-                  Optional.ofNullable(logins.users().passwords(true).get(user))
-                      .ifPresent(password -> passwords.put(user, password)));
-    }
-    return passwords;
-  }
-
-  private List<SaslSettings> betweenNodes() {
-    List<ListenerSecurity> both = List.of(network.nodes().brokers(), network.nodes().controllers());
-    return node.isAlone()
-        ? List.of()
-        : both.stream().flatMap(each -> each.sasl().stream()).toList();
-  }
-
   /// Throws `IOException` with an error message for the operator.
   void start() throws IOException {
-    if (betweenNodes().stream().anyMatch(logins -> logins.own().isEmpty())) {
+    if (node.config().betweenNodes().stream().anyMatch(logins -> logins.own().isEmpty())) {
       LOG.warn(
           "This node cannot authenticate to others: it needs a username and a password in the JAAS"
               + " configuration of PLAIN or SCRAM, for the mechanisms that {} and {} name",

@@ -1,46 +1,41 @@
 package io.millrace.broker;
 
 import io.millrace.broker.api.ConnectionAddresses;
-import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.config.Listener;
-import io.millrace.broker.config.ListenerSecurity;
-import io.millrace.broker.config.PushSettings;
-import io.millrace.broker.listeners.Listeners;
-import io.millrace.broker.listeners.SecureNet;
-import io.millrace.broker.membership.BrokerDisks;
-import io.millrace.broker.membership.BrokerLifecycle;
-import io.millrace.broker.membership.BrokerRegistration;
-import io.millrace.broker.membership.DataDirectories;
-import io.millrace.broker.membership.HeartbeatTiming;
-import io.millrace.broker.membership.InSyncCheck;
-import io.millrace.broker.membership.NodeResources;
-import io.millrace.broker.membership.Removal;
-import io.millrace.broker.metadata.AutoJoin;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.metadata.MetadataLogFactory;
-import io.millrace.broker.metadata.QuorumLogs;
-import io.millrace.broker.metrics.MetricSource;
-import io.millrace.broker.metrics.Observer;
-import io.millrace.broker.pages.NodePages;
-import io.millrace.broker.pages.UserPages;
-import io.millrace.broker.pages.WebPasswords;
-import io.millrace.broker.peer.BrokerPeers;
-import io.millrace.broker.replicas.PartitionLocator;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.schemas.LazyRegistry;
-import io.millrace.broker.settings.BrokerSettings;
-import io.millrace.broker.telemetry.MetricPusher;
+import io.millrace.broker.api.streams.StreamsRoutes;
+import io.millrace.cluster.Node;
+import io.millrace.cluster.Part;
+import io.millrace.cluster.membership.BrokerDisks;
+import io.millrace.cluster.membership.BrokerLifecycle;
+import io.millrace.cluster.membership.BrokerRegistration;
+import io.millrace.cluster.membership.DataDirectories;
+import io.millrace.cluster.membership.HeartbeatTiming;
+import io.millrace.cluster.membership.InSyncCheck;
+import io.millrace.cluster.membership.NodeResources;
+import io.millrace.cluster.membership.Removal;
+import io.millrace.cluster.metadata.AutoJoin;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.metadata.MetadataLogFactory;
+import io.millrace.cluster.metadata.QuorumLogs;
+import io.millrace.cluster.peer.BrokerPeers;
+import io.millrace.config.BrokerConfig;
+import io.millrace.config.ListenerSecurity;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.http.Authenticator;
-import io.millrace.http.HttpRequest;
 import io.millrace.http.Pages;
 import io.millrace.http.WebServer;
+import io.millrace.listeners.Listeners;
+import io.millrace.listeners.SecureNet;
+import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.pages.WebPasswords;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ApiKey;
 import io.millrace.replication.Partitions;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
@@ -57,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node. [#startParts] creates its parts and starts them in order; [#stop] closes them in reverse
-/// order.
+/// A node: the core, and the [Feature]s that it is given. [#startParts] creates its parts and
+/// starts them in order; [#stop] closes them in reverse order.
 ///
 /// [#start] and [#stop] are each called once, the latter only after the former has ended.
 public final class BrokerServer {
@@ -69,8 +64,9 @@ public final class BrokerServer {
   private final BrokerConfig config;
   private final MetadataLogFactory logs;
   private final UnaryOperator<ApiHandler<?>> gate;
-  private final NodePages pages;
-  private final UserPages userPages;
+  private final List<Feature> features;
+  private final NodeWeb web;
+  private final Hooks hooks = new Hooks();
   private final BrokerSettings settings;
   private final NodeResources resources;
   private final Partitions partitions = new Partitions();
@@ -79,9 +75,9 @@ public final class BrokerServer {
   private final ArrayDeque<Closing> closings = new ArrayDeque<>();
 
   private List<Net.Endpoint> endpoints = List.of();
-  private List<Net.Endpoint> web = List.of();
+
   private @Nullable ClusterMetadata metadata;
-  private @Nullable CoordinatorsPart coordinators;
+  private @Nullable BrokerServices services;
   private @Nullable DisksPart disksPart;
   private Runnable whenRemoved = () -> {};
 
@@ -90,8 +86,8 @@ public final class BrokerServer {
     void close() throws IOException, InterruptedException;
   }
 
-  public BrokerServer(Host host, BrokerConfig config) {
-    this(host, config, new QuorumLogs());
+  public BrokerServer(Host host, BrokerConfig config, List<Feature> features) {
+    this(host, config, features, new QuorumLogs(), handler -> handler);
   }
 
   /// A node that serves additional HTTP pages.
@@ -101,42 +97,47 @@ public final class BrokerServer {
   public BrokerServer(
       Host host,
       BrokerConfig config,
+      List<Feature> features,
       MetricSource process,
       Function<Authenticator, Pages> application) {
-    this(host, config, new QuorumLogs(), handler -> handler, process, Optional.of(application));
+    this(
+        host,
+        config,
+        features,
+        new QuorumLogs(),
+        handler -> handler,
+        process,
+        Optional.of(application));
   }
 
-  /// A node whose metadata log is opened by `logs`.
-  public BrokerServer(Host host, BrokerConfig config, MetadataLogFactory logs) {
-    this(host, config, logs, handler -> handler);
-  }
-
-  /// A node for client tests.
+  /// A node for tests.
   ///
+  /// @param logs opens the metadata log
   /// @param gate wraps each real handler in one that intercepts client requests
   public BrokerServer(
-      Host host, BrokerConfig config, MetadataLogFactory logs, UnaryOperator<ApiHandler<?>> gate) {
-    this(host, config, logs, gate, _ -> {}, Optional.empty());
+      Host host,
+      BrokerConfig config,
+      List<Feature> features,
+      MetadataLogFactory logs,
+      UnaryOperator<ApiHandler<?>> gate) {
+    this(host, config, features, logs, gate, _ -> {}, Optional.empty());
   }
 
   private BrokerServer(
       Host host,
       BrokerConfig config,
+      List<Feature> features,
       MetadataLogFactory logs,
       UnaryOperator<ApiHandler<?>> gate,
       MetricSource process,
       Optional<Function<Authenticator, Pages>> application) {
-    this.pages =
-        new NodePages(
-            process,
-            config.settings().get(BrokerKeys.METRICS_NAMES).equals("grafana"),
-            config.settings().get(BrokerKeys.METRICS_MAX_SERIES));
-    this.userPages = new UserPages(application.orElse(_ -> pages), config.node().isBroker());
+    this.features = features;
     this.resources = new NodeResources(config.node().budgets());
     this.host =
         host.with(new DescriptorRetryDisk(host.disk(), host.clock(), resources.openFiles()));
     this.net = new SecureNet(host, config);
     this.config = config;
+    this.web = new NodeWeb(config, net, features, process, application);
     this.logs = logs;
     this.gate = gate;
     this.settings = new BrokerSettings(config.node().id(), config.settings());
@@ -173,7 +174,10 @@ public final class BrokerServer {
 
   private void startParts() throws IOException, InterruptedException {
     net.load();
-    web = serveWeb();
+    WebServer webServer = new WebServer(host, config.node().budgets().http(config.settings()));
+    webServer.onCount(resources::noteWebConnections);
+    closings.push(webServer::close);
+    web.listen(webServer);
     ConnectionPool network = connect(config.network().nodes().controllers());
     LogDirectories directories = DataDirectories.open(host, config, network, resources);
     closings.push(directories::close);
@@ -183,71 +187,30 @@ public final class BrokerServer {
     Node node = new Node(host, config, settings, directories, resources);
     LogDirectory home = directories.metadata();
     ControllerPart controller =
-        new ControllerPart(node, logs.open(host.with(home.disk()), config, home, network), network);
+        new ControllerPart(
+            node,
+            logs.open(host.with(home.disk()), config, home, network),
+            network,
+            listeners.stores(), this::controllerRoutes);
     metadata = controller.metadata();
     AutoJoin join = new AutoJoin(host, config, network);
     closings.push(join::close);
     join.start();
-    SecurityPart security = new SecurityPart(node, controller);
+    SecurityPart security = new SecurityPart(node, controller, hooks);
     ConnectionsPart connections = new ConnectionsPart(node, controller, security, listeners);
 
     List<Part> parts = new ArrayList<>(List.of(controller, security));
     BrokerDisks disks = new BrokerDisks(directories, config, controller.metadata(), host.clock());
     Optional<BrokerLifecycle> broker = Optional.empty();
-    Optional<LazyRegistry> registry = Optional.empty();
     if (config.node().isBroker()) {
       BrokerLifecycle self = lifecycle(node, controller, disks);
-      closings.push(() -> closeUnder(self.lastEpoch(), directories));
-      BrokerPeers peers = connectToBrokers(controller.metadata());
-      PartitionLocator locator = new PartitionLocator(partitions, metadata);
-      coordinators =
-          new CoordinatorsPart(
-              node,
-              controller,
-              self,
-              locator,
-              peers,
-              connectToBrokers(controller.metadata()),
-              connectToBrokers(controller.metadata()));
-      SchemasPart schemas =
-          new SchemasPart(node, controller, security, coordinators.topics(), locator, peers);
-      registry = Optional.of(schemas.registry());
-      Observer observer = connections.observer();
-      ArchivePart archive =
-          new ArchivePart(node, controller, self, partitions, coordinators.transactions());
-      ReplicasPart replicas =
-          new ReplicasPart(
-              node,
-              controller,
-              self,
-              peers,
-              archive,
-              coordinators,
-              observer.traffic(),
-              schemas.checks());
-      QueuesPart queues =
-          new QueuesPart(node, metadata, locator, coordinators, replicas.producer(), peers);
-      parts.addAll(List.of(replicas, coordinators, queues, schemas, archive));
-      parts.add(
-          new WebPart(
-              node, security, observer, partitions, List.of(coordinators.lags(), queues.lags())));
-      parts.add(new ClusterPart(node, controller));
-      parts.add(new StreamsPart(coordinators, connections));
-      parts.add(new TelemetryPart(node, controller));
-      parts.add(new TrashPart(node, controller, coordinators, partitions, peers));
-      security
-          .audit()
-          .ifPresent(queue -> parts.add(new AuditPart(node, queue, replicas.producer())));
-      controller
-          .runtime()
-          .addListener(new Removal(host.disk(), config, self.incarnation(), whenRemoved));
+      parts.addAll(brokerParts(node, controller, self, security, connections));
       broker = Optional.of(self);
     }
-    parts.add(connections);
+    features.forEach(feature -> parts.addAll(feature.nodeParts(node, web.pages())));
     DisksPart health = new DisksPart(node, disks, broker, partitions, connections::closeClients);
-    parts.add(health);
     disksPart = health;
-    parts.add(new MembershipPart(node, controller, broker));
+    parts.addAll(List.of(connections, health, new MembershipPart(node, controller, broker)));
 
     parts.forEach(controller.runtime()::addListener);
     for (Part part : parts) {
@@ -259,16 +222,48 @@ public final class BrokerServer {
     List<MetricSource> metrics = new ArrayList<>();
     parts.forEach(part -> metrics.addAll(part.metrics()));
     WebPasswords passwords = new WebPasswords(host, metadata, connections::verifyPassword);
-    pages.begin(metrics, security.pageAccess(passwords), this::obstacle, () -> backlog(controller));
-    closings.push(pages::end);
-    if (registry.isPresent() && !web.isEmpty()) {
-      userPages.begin(
-          WebPart.users(node, net, metadata, connections, security, passwords),
-          registry.get(),
-          security.authorizer());
-      closings.push(userPages::end);
+    closings.push(web::end);
+    web.pages()
+        .begin(metrics, security.pageAccess(passwords), this::obstacle, () -> backlog(controller));
+    if (broker.isPresent() && !web.endpoints().isEmpty()) {
+      web.admitUsers(node, metadata, connections, security, passwords, hooks);
     }
-    config.push().ifPresent(this::push);
+  }
+
+  private List<Route<?>> controllerRoutes(LocalController local) {
+return features.stream().flatMap(feature -> feature.controllerRoutes(local).stream()).toList();
+}
+
+/// Creates the parts that only a broker has, in their order.
+  private List<Part> brokerParts(
+      Node node,
+      ControllerPart controller,
+      BrokerLifecycle self,
+      SecurityPart security,
+      ConnectionsPart connections)
+      throws IOException {
+    closings.push(() -> closeUnder(self.lastEpoch(), node.directories()));
+    controller
+        .runtime()
+        .addListener(new Removal(host.disk(), config, self.incarnation(), whenRemoved));
+    BrokerBase.PeerFactory peers = () -> connectToBrokers(controller.metadata());
+    BrokerBase base =
+        new BrokerBase(node, controller, self, partitions, peers.open(), peers, hooks);
+    CoordinatorsPart coordinators = new CoordinatorsPart(base);
+    ReplicasPart replicas = new ReplicasPart(base, coordinators, connections.observer().traffic());
+    List<Part> parts =
+        new ArrayList<>(List.of(replicas, coordinators, new ClusterPart(node, controller)));
+    parts.add(
+        Part.serving(
+            StreamsRoutes.all(
+                coordinators.groups(), () -> connections.clientHandler(ApiKey.CREATE_TOPICS))));
+    parts.add(Part.serving(List.of(NodeWeb.tunnelRoute(node))));
+    BrokerServices broker = new BrokerServices(base, security, connections, coordinators, replicas);
+    services = broker;
+    for (Feature feature : features) {
+      parts.addAll(feature.brokerParts(broker));
+    }
+    return parts;
   }
 
   /// A broker that has not registered keeps the epoch of its last shutdown: nothing was lost since.
@@ -278,40 +273,8 @@ public final class BrokerServer {
     }
   }
 
-  /// Opens the HTTP listeners. If an address is taken, the node starts without it and logs a
-  /// warning.
-  private List<Net.Endpoint> serveWeb() {
-    List<Net.Endpoint> bound = new ArrayList<>();
-    WebServer server = new WebServer(host, config.node().budgets().http(config.settings()));
-    server.onCount(resources::noteWebConnections);
-    closings.push(server::close);
-    for (Listener listener : config.network().web()) {
-      try {
-        Net.Listener socket =
-            net.of(listener.security(), BrokerKeys.HTTP_LISTENERS.name()).listen(listener.bind());
-        server.serve(
-            socket,
-            new HttpRequest.Entrance(listener.isLoopback(), listener.security().tls().isPresent()),
-            pages.and(userPages));
-        bound.add(socket.endpoint());
-      } catch (IOException e) {
-        LOG.warn(
-            "No metrics and health checks over HTTP: {}. Set {} to another address, or to none",
-            e.getMessage(),
-            BrokerKeys.HTTP_LISTENERS);
-      }
-    }
-    return bound;
-  }
-
-  private void push(PushSettings to) {
-    MetricPusher pusher = new MetricPusher(host, to, config.node().id(), pages);
-    closings.push(pusher::stop);
-    pusher.start();
-  }
-
   /// Returns the reason why this node is not serving, if any.
-  Optional<String> obstacle() {
+  public Optional<String> obstacle() {
     return Optional.ofNullable(disksPart).flatMap(DisksPart::obstacle).or(this::fencing);
   }
 
@@ -337,7 +300,7 @@ public final class BrokerServer {
 
   /// The addresses for HTTP.
   public List<Net.Endpoint> webEndpoints() {
-    return web;
+    return web.endpoints();
   }
 
   /// Opens connections to the listener of other nodes that has these security settings.
@@ -379,17 +342,17 @@ public final class BrokerServer {
   }
 
   /// The partitions that this broker leads or follows.
-  Partitions partitions() {
+  public Partitions partitions() {
     return partitions;
   }
 
   /// For tests that watch the metadata. Empty until the node has read them.
-  Optional<ClusterImage> image() {
+  public Optional<ClusterImage> image() {
     return Optional.ofNullable(metadata).map(ClusterMetadata::committed);
   }
 
-  /// For tests that move coordinators.
-  CoordinatorsPart coordinators() {
-    return Objects.requireNonNull(coordinators);
+  /// For tests that look into a broker that has started.
+  public BrokerServices services() {
+    return Objects.requireNonNull(services);
   }
 }

@@ -1,10 +1,12 @@
 package io.millrace.broker;
 
 import io.millrace.broker.api.Controllers;
-import io.millrace.broker.api.Route;
 import io.millrace.broker.api.controller.ControllerRoutes;
-import io.millrace.broker.topics.ControllerTopics;
-import io.millrace.broker.topics.TopicRequests;
+import io.millrace.cluster.Node;
+import io.millrace.cluster.Part;
+import io.millrace.cluster.topics.ControllerTopics;
+import io.millrace.cluster.topics.TopicRequests;
+import io.millrace.listeners.route.Route;
 import io.millrace.metadata.config.BrokerKeys;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,32 +1,29 @@
 package io.millrace.broker;
 
 import io.millrace.broker.api.ApiVersionsHandler;
-import io.millrace.broker.api.LatestMetadata;
-import io.millrace.broker.api.Route;
 import io.millrace.broker.api.access.AccessRoutes;
-import io.millrace.broker.api.access.NodeUserCheck;
-import io.millrace.broker.api.access.OneChangePerUser;
-import io.millrace.broker.api.setting.CheckedSettings;
-import io.millrace.broker.api.setting.NodeSecurityChecks;
-import io.millrace.broker.config.Budgets;
-import io.millrace.broker.listeners.Listeners;
-import io.millrace.broker.login.Principal;
-import io.millrace.broker.metrics.Exposition;
-import io.millrace.broker.metrics.Labels;
-import io.millrace.broker.metrics.MetricSource;
-import io.millrace.broker.metrics.Observer;
-import io.millrace.broker.metrics.RequestTimes;
-import io.millrace.broker.metrics.Traffic;
-import io.millrace.broker.net.ConnectionCapacity;
-import io.millrace.broker.net.RequestMemory;
-import io.millrace.broker.net.SocketServer;
-import io.millrace.broker.quota.ClientQuotas;
-import io.millrace.broker.quota.ConnectionRate;
-import io.millrace.broker.quota.Metering;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.ApiRegistry;
-import io.millrace.broker.settings.ConnectionSettings;
+import io.millrace.cluster.Node;
+import io.millrace.cluster.Part;
+import io.millrace.config.Budgets;
 import io.millrace.host.Net;
+import io.millrace.listeners.Listeners;
+import io.millrace.listeners.login.Principal;
+import io.millrace.listeners.metrics.Exposition;
+import io.millrace.listeners.metrics.Labels;
+import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.metrics.Observer;
+import io.millrace.listeners.metrics.RequestTimes;
+import io.millrace.listeners.metrics.Traffic;
+import io.millrace.listeners.net.ConnectionCapacity;
+import io.millrace.listeners.net.RequestMemory;
+import io.millrace.listeners.net.SocketServer;
+import io.millrace.listeners.quota.ClientQuotas;
+import io.millrace.listeners.quota.ConnectionRate;
+import io.millrace.listeners.quota.Metering;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.ApiRegistry;
+import io.millrace.listeners.route.Route;
+import io.millrace.listeners.settings.ConnectionSettings;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.ImageDelta;
@@ -189,8 +186,7 @@ final class ConnectionsPart implements Part {
     authentication.start();
     List<Route<?>> routes = new ArrayList<>(AccessRoutes.authentication(node.host().clock()));
     controller.listenerRoutes().forEach(route -> routes.add(route.decorate(observer::over)));
-    serve(
-        listeners.controllers(), checked(routes, true), UnaryOperator.identity(), ApiRegistry::new);
+    serve(listeners.controllers(), routes, UnaryOperator.identity(), ApiRegistry::new);
   }
 
   /// Closes the connections of clients and other brokers, which then reconnect.
@@ -211,7 +207,7 @@ final class ConnectionsPart implements Part {
     routes.replaceAll(route -> route.decorate(gate).decorate(metering::over));
     serve(
         listeners.clients(),
-        checked(routes, false),
+        routes,
         gate,
         all -> {
           ApiRegistry apis = new ApiRegistry(all, metering);
@@ -226,24 +222,6 @@ final class ConnectionsPart implements Part {
     return Objects.requireNonNull(clientApis).find(api.id()).orElseThrow();
   }
 
-  /// Adds the checks that this node runs before it consults the controller or its metadata.
-  private List<Route<?>> checked(List<Route<?>> routes, boolean isForController) {
-    NodeSecurityChecks checks =
-        new NodeSecurityChecks(
-            node.config(), controller.metadata(), listeners.stores(), isForController);
-    Map<String, String> passwords = authentication.nodePasswords();
-    LatestMetadata latest = new LatestMetadata(controller.link());
-    List<Route<?>> all = new ArrayList<>(routes);
-    all.replaceAll(
-        route ->
-            route
-                .decorate(handler -> CheckedSettings.over(handler, checks))
-                .decorate(handler -> NodeUserCheck.over(handler, passwords))
-                .decorate(handler -> isForController ? handler : OneChangePerUser.over(handler))
-                .decorate(latest::before));
-    return all;
-  }
-
   private void serve(
       List<Listeners.Bound> bound,
       List<Route<?>> routes,
@@ -251,7 +229,6 @@ final class ConnectionsPart implements Part {
       Function<List<ApiHandler<?>>, ApiRegistry> registry) {
     List<ApiHandler<?>> all = new ArrayList<>(security.protect(routes));
     // Clients send ApiVersions before they authenticate.
-
     all.add(
         gate.apply(
             ApiVersionsHandler.announcing(

@@ -1,33 +1,39 @@
 package io.millrace.broker;
 
 import io.millrace.broker.api.ControllerLink;
+import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.api.LocalController;
-import io.millrace.broker.api.Route;
 import io.millrace.broker.api.controller.ControllerRoutes;
-import io.millrace.broker.membership.ConnectionProbe;
-import io.millrace.broker.membership.HeartbeatTiming;
-import io.millrace.broker.membership.InitialAdministrator;
-import io.millrace.broker.membership.InitialFeatures;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.metadata.MetadataFeed;
-import io.millrace.broker.metadata.MetadataLogFactory;
-import io.millrace.broker.metadata.QuorumDescriber;
 import io.millrace.broker.metrics.ClusterMetrics;
-import io.millrace.broker.metrics.MetricSource;
-import io.millrace.broker.peer.ControllerChannel;
-import io.millrace.broker.peer.QuorumChannel;
-import io.millrace.broker.request.ApiRegistry;
-import io.millrace.broker.request.OwnRequests;
-import io.millrace.broker.settings.UnusableSettings;
+import io.millrace.cluster.Node;
+import io.millrace.cluster.Part;
+import io.millrace.cluster.membership.ConnectionProbe;
+import io.millrace.cluster.membership.HeartbeatTiming;
+import io.millrace.cluster.membership.InitialAdministrator;
+import io.millrace.cluster.membership.InitialFeatures;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.metadata.MetadataFeed;
+import io.millrace.cluster.metadata.MetadataLogFactory;
+import io.millrace.cluster.metadata.QuorumDescriber;
+import io.millrace.cluster.peer.ControllerChannel;
+import io.millrace.cluster.peer.QuorumChannel;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Clock;
 import io.millrace.host.Host;
+import io.millrace.listeners.StoreChanges;
+import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.request.ApiRegistry;
+import io.millrace.listeners.request.OwnRequests;
+import io.millrace.listeners.route.Route;
+import io.millrace.listeners.settings.UnusableSettings;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.BrokerSessions;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.balance.Balancer;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,8 +54,16 @@ final class ControllerPart implements Part {
   private final ControllerChannel channel;
   private final ControllerLink link;
 
+  private final OwnRequests own;
+
   /// @param opened the metadata log, which [#close] closes
-  ControllerPart(Node node, MetadataLogFactory.Opened opened, ConnectionPool network) {
+  /// @param stores the key stores of the listeners
+  ControllerPart(
+      Node node,
+      MetadataLogFactory.Opened opened,
+      ConnectionPool network,
+      StoreChanges stores,
+      Function<LocalController, List<Route<?>>> featureRoutes) {
     Host host = node.host();
     Clock clock = host.clock();
     runtime = new ControllerRuntime(host, opened.log(), node.config().settings());
@@ -76,28 +90,38 @@ final class ControllerPart implements Part {
         .find(BrokerKeys.INITIAL_ADMINISTRATOR)
         .ifPresent(
             named -> runtime.addLeadershipListener(new InitialAdministrator(host, runtime, named)));
-    routes =
-        ControllerRoutes.of(
-            new LocalController(node.id(), node.clusterId(), runtime, metadata, clock),
-            node.settings(),
-            node.config(),
-            new QuorumDescriber(runtime.quorum(), sessions, metadata, clock)::describe,
-            balancer);
-    listenerRoutes = new ArrayList<>(routes.atController(sessions, balancer));
-    listenerRoutes.addAll(routes.ofMetadataLog(opened, feed));
-
-    OwnRequests own =
-        new OwnRequests(
-            new ApiRegistry(Route.unguarded(listenerRoutes)),
-            node.config().settings().get(BrokerKeys.CONTROLLER_LISTENER_NAMES).getFirst());
     channel =
         new QuorumChannel(
             clock,
             network,
             runtime,
-            own::answer,
+            this::answerOwn,
             () -> node.directories().metadata().state().hangs());
     link = new ControllerLink(runtime::isLeading, channel, metadata, clock);
+
+    LocalController local =
+        new LocalController(node.id(), node.clusterId(), runtime, metadata, clock);
+    routes =
+        ControllerRoutes.of(
+            local,
+            new LatestMetadata(link),
+            node.settings(),
+            node.config(),
+            stores,
+            new QuorumDescriber(runtime.quorum(), sessions, metadata, clock)::describe,
+            balancer);
+    listenerRoutes = new ArrayList<>(routes.atController(sessions, balancer));
+    listenerRoutes.addAll(routes.ofMetadataLog(opened, feed));
+    listenerRoutes.addAll(featureRoutes.apply(local));
+    own =
+        new OwnRequests(
+            new ApiRegistry(Route.unguarded(listenerRoutes)),
+            node.config().settings().get(BrokerKeys.CONTROLLER_LISTENER_NAMES).getFirst());
+  }
+
+  private ApiMessage answerOwn(ApiKey api, short version, ApiMessage request)
+      throws IOException, InterruptedException {
+    return own.answer(api, version, request);
   }
 
   private static BrokerSessions.Settings timing(Node node) {

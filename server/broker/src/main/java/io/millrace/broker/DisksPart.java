@@ -1,13 +1,15 @@
 package io.millrace.broker;
 
-import io.millrace.broker.membership.BrokerDisks;
-import io.millrace.broker.membership.BrokerLifecycle;
-import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.metrics.ResourceMetrics;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.HandlerDecorator;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.Node;
+import io.millrace.cluster.Part;
+import io.millrace.cluster.membership.BrokerDisks;
+import io.millrace.cluster.membership.BrokerLifecycle;
+import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.HandlerDecorator;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.replication.LedPartition;

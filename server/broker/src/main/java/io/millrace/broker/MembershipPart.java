@@ -1,7 +1,9 @@
 package io.millrace.broker;
 
-import io.millrace.broker.membership.BrokerLifecycle;
-import io.millrace.broker.membership.ControllerRegistrar;
+import io.millrace.cluster.Node;
+import io.millrace.cluster.Part;
+import io.millrace.cluster.membership.BrokerLifecycle;
+import io.millrace.cluster.membership.ControllerRegistrar;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
 import java.io.IOException;

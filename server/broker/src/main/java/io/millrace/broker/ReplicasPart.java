@@ -1,17 +1,9 @@
 package io.millrace.broker;
 
-import io.millrace.broker.api.Route;
 import io.millrace.broker.api.cluster.ClusterRoutes;
 import io.millrace.broker.api.record.ProduceVerification;
 import io.millrace.broker.api.record.RecordRoutes;
-import io.millrace.broker.membership.BrokerLifecycle;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.metadata.RegisteredImages;
-import io.millrace.broker.metrics.MetricSource;
 import io.millrace.broker.metrics.ReplicaMetrics;
-import io.millrace.broker.metrics.Traffic;
-import io.millrace.broker.peer.BrokerPeers;
-import io.millrace.broker.producer.ClusterProducer;
 import io.millrace.broker.replicas.ControllerIsrChanges;
 import io.millrace.broker.replicas.DataChecks;
 import io.millrace.broker.replicas.DirectoryAssignments;
@@ -19,13 +11,24 @@ import io.millrace.broker.replicas.LocalPartitions;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.replicas.PeerLeaderConnections;
 import io.millrace.broker.replicas.PeerRecords;
+import io.millrace.broker.replicas.ReplicaHook;
 import io.millrace.broker.replicas.ReplicaMoves;
 import io.millrace.broker.replicas.ReplicaRoles;
 import io.millrace.broker.replicas.Replication;
 import io.millrace.broker.replicas.UnopenedReview;
-import io.millrace.broker.request.BatchCheck;
-import io.millrace.broker.topics.TopicRequests;
+import io.millrace.cluster.Node;
+import io.millrace.cluster.Part;
+import io.millrace.cluster.membership.BrokerLifecycle;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.metadata.RegisteredImages;
+import io.millrace.cluster.peer.BrokerPeers;
+import io.millrace.cluster.producer.ClusterProducer;
+import io.millrace.cluster.topics.TopicRequests;
 import io.millrace.host.Host;
+import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.metrics.Traffic;
+import io.millrace.listeners.request.BatchCheck;
+import io.millrace.listeners.route.Route;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.config.BrokerKeys;
@@ -33,13 +36,14 @@ import io.millrace.replication.FetchSessions;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.Partitions;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /// The replicas on this broker, which clients write to and read from.
 final class ReplicasPart implements Part {
   private final Partitions partitions;
-  private final ArchivePart archive;
+  private final Hooks hooks;
 
   /// Opens the replicas and makes them leaders or followers, according to the metadata.
   private final ImageListener placement;
@@ -56,18 +60,14 @@ final class ReplicasPart implements Part {
   private final ClusterProducer producer;
   private final List<Route<?>> routes = new ArrayList<>();
 
-  /// @param self the registration of this broker
-  ReplicasPart(
-      Node node,
-      ControllerPart controller,
-      BrokerLifecycle self,
-      BrokerPeers peers,
-      ArchivePart archive,
-      CoordinatorsPart coordinators,
-      Traffic traffic,
-      BatchCheck check) {
-    this.partitions = archive.partitions();
-    this.archive = archive;
+  ReplicasPart(BrokerBase base, CoordinatorsPart coordinators, Traffic traffic) {
+    partitions = base.partitions();
+    hooks = base.hooks();
+    hooks.leadership().add(coordinators);
+    Node node = base.node();
+    ControllerPart controller = base.controller();
+    BrokerLifecycle self = base.self();
+    BrokerPeers peers = base.peers();
     Host host = node.host();
     ClusterMetadata metadata = controller.metadata();
     isrChanges = new ControllerIsrChanges(host, node.id(), self::brokerEpoch, controller.channel());
@@ -88,9 +88,8 @@ final class ReplicasPart implements Part {
     LocalPartitions local =
         new LocalPartitions(
             new ReplicaRoles(
-                replication.context(), replication.fetchers(), partitions, coordinators),
-            new LocalPartitions.Storage(
-                node.directories(), assignments, moves, archive.remoteLogs(), archive.seeding()),
+                replication.context(), replication.fetchers(), partitions, hooks.leadership()),
+            new LocalPartitions.Storage(node.directories(), assignments, moves, hooks.replicas()),
             node.settings());
     unopened = new UnopenedReview(host, local, controller.runtime()::announceAgain);
     // Without another node, the metadata is never out of date.
@@ -101,7 +100,7 @@ final class ReplicasPart implements Part {
             node.settings(),
             new PeerRecords(host.clock(), node.id(), metadata, peers, assignments));
     metrics = new ReplicaMetrics(node.id(), partitions, node.directories(), metadata, host.clock());
-    PartitionLocator locator = new PartitionLocator(partitions, metadata);
+    PartitionLocator locator = base.locator();
     sessions =
         new FetchSessions(
             host, node.config().fetch().maxSessions(), partitions, locator::whyMissing);
@@ -117,7 +116,7 @@ final class ReplicasPart implements Part {
         RecordRoutes.all(
             locator,
             verification,
-            check,
+            this::checkBatches,
             sessions,
             node.config().fetch(),
             metadata,
@@ -131,6 +130,12 @@ final class ReplicasPart implements Part {
             new TopicRequests(controller.channel(), metadata, host.clock()),
             metadata,
             node.withSelf(routes, peers));
+  }
+
+  private void checkBatches(String topic, ByteBuffer batches) throws InterruptedException {
+    for (BatchCheck check : hooks.batchChecks()) {
+      check.check(topic, batches);
+    }
   }
 
   /// Produces the node's own records.
@@ -159,7 +164,7 @@ final class ReplicasPart implements Part {
 
   @Override
   public void onImage(ImageDelta delta) {
-    archive.beforePlacement();
+    hooks.replicas().forEach(ReplicaHook::beforeImage);
     placement.onImage(delta);
     checks.onImage(delta);
     metrics.onImage(delta);

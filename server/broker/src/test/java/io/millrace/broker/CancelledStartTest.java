@@ -2,7 +2,9 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.config.BrokerConfig;
+import io.millrace.broker.fixture.InProcessBroker;
+import io.millrace.broker.fixture.NodeFeatures;
+import io.millrace.config.BrokerConfig;
 import io.millrace.host.Disk;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.controller.ControllerRuntime;
@@ -48,7 +50,7 @@ final class CancelledStartTest {
   /// Cancels the start after this many steps, and stops the broker. Returns the number of steps
   /// that the start took.
   private long startAndStop(Simulation simulation, SimulatedHost host, long steps) {
-    BrokerServer broker = new BrokerServer(host, config);
+    BrokerServer broker = new BrokerServer(host, config, NodeFeatures.OF_MODULE);
     Tasks.Task start = host.tasks().start("start", broker::start);
     long begin = simulation.steps();
     simulation.runUntil(() -> start.isDone() || simulation.steps() - begin >= steps);

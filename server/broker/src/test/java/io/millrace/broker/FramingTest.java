@@ -2,6 +2,10 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.Batches;
+import io.millrace.broker.fixture.BrokerClient;
+import io.millrace.broker.fixture.InProcessBroker;
+import io.millrace.broker.fixture.Requests;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ApiVersionsResponse;

@@ -2,6 +2,12 @@ package io.millrace.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.Batches;
+import io.millrace.broker.fixture.BrokerClient;
+import io.millrace.broker.fixture.InProcessBroker;
+import io.millrace.broker.fixture.NodeFeatures;
+import io.millrace.broker.fixture.Requests;
+import io.millrace.broker.fixture.WireClient;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;
 import io.millrace.host.Tasks;
@@ -48,7 +54,8 @@ final class StalledClientTest {
                         9092,
                         Path.of("/data"),
                         InProcessBroker.settings(
-                            "connections.max.idle.ms", Long.toString(MAX_IDLE.toMillis()))))
+                            "connections.max.idle.ms", Long.toString(MAX_IDLE.toMillis()))),
+                    NodeFeatures.OF_MODULE)
                 .start());
     simulation.run(
         host,
@@ -83,7 +90,8 @@ final class StalledClientTest {
                         9092,
                         Path.of("/data"),
                         InProcessBroker.settings(
-                            "connections.max.idle.ms", Long.toString(Long.MAX_VALUE))))
+                            "connections.max.idle.ms", Long.toString(Long.MAX_VALUE))),
+                    NodeFeatures.OF_MODULE)
                 .start());
     simulation.run(
         host,

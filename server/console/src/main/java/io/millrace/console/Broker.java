@@ -1,8 +1,9 @@
 package io.millrace.console;
 
 import io.millrace.client.Client;
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.host.Net;
+import io.millrace.ops.cluster.ClusterOperations;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 record Broker(int id, Net.Endpoint endpoint, @Nullable String rack, boolean isDown) {
   static List<Broker> all(Client client) {
     try {
-      return new ClusterOperations(client.cluster())
+      return new ClusterOperations(Machinery.of(client))
           .cluster().brokers().stream()
               .map(
                   each ->

@@ -2,6 +2,7 @@ package io.millrace.console;
 
 import io.millrace.client.Client;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.UnsupportedApiException;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.protocol.message.ApiKey;
@@ -45,8 +46,7 @@ final class Charts {
         } else {
           var response =
               (DescribeHistoryResponse)
-                  client
-                      .cluster()
+                  Machinery.of(client)
                       .once(
                           node.endpoint(),
                           VersionedRequest.of(ApiKey.DESCRIBE_HISTORY, 0, request),

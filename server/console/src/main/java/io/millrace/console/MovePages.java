@@ -1,7 +1,8 @@
 package io.millrace.console;
 
 import io.millrace.client.Client;
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.client.internal.access.Machinery;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeBalanceResponse;
 import io.millrace.schema.text.JsonLine;
@@ -19,7 +20,7 @@ final class MovePages {
 
   /// Sends the moves in progress, and then the state and the plan of the balancer.
   static void list(Client client, Lines lines) throws IOException {
-    ClusterOperations cluster = new ClusterOperations(client.cluster());
+    ClusterOperations cluster = new ClusterOperations(Machinery.of(client));
     for (Map.Entry<TopicPartition, List<Integer>> move : cluster.reassignments().entrySet()) {
       lines.add(
           line(move.getKey().topic(), move.getKey().partition(), move.getValue())
@@ -60,6 +61,6 @@ final class MovePages {
         to.isEmpty() ? List.of() : Stream.of(to.split("[ ,]+", -1)).map(Integer::valueOf).toList();
     TopicPartition partition =
         client.describe(given.text("topic")).named(given.number("partition", -1));
-    new ClusterOperations(client.cluster()).move(partition, brokers);
+    new ClusterOperations(Machinery.of(client)).move(partition, brokers);
   }
 }

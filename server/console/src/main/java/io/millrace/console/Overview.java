@@ -1,10 +1,10 @@
 package io.millrace.console;
 
 import io.millrace.client.Client;
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.host.Net;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.BrokerMode;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeArchiveResponse;
 import io.millrace.protocol.message.DescribeClusterResponse;
@@ -35,7 +35,7 @@ final class Overview {
   private final Map<Integer, Integer> replicas = new TreeMap<>();
 
   Overview(Client client, Lines lines) {
-    this.cluster = new ClusterOperations(client.cluster());
+    this.cluster = new ClusterOperations(Machinery.of(client));
     this.lines = lines;
   }
 
@@ -103,7 +103,7 @@ final class Overview {
   private void broker(DescribeClusterResponse.DescribeClusterBroker broker) throws IOException {
     int id = broker.brokerId();
     Net.Endpoint address = new Net.Endpoint(broker.host(), broker.port());
-    BrokerMode mode = BrokerMode.in(broker.unknownTaggedFields(), BrokerMode.NORMAL);
+    BrokerMode mode = BrokerMode.forId(broker.mode()).orElse(BrokerMode.NORMAL);
     String state = broker.isFenced() ? "down" : mode == BrokerMode.NORMAL ? "serving" : mode.text();
     List<DescribeLogDirsResponse.DescribeLogDirsResult> directories = List.of();
     boolean isRefused = false;
@@ -143,7 +143,7 @@ final class Overview {
     String name = "The directory " + directory.logDir() + " of broker " + node;
     String problem =
         directory.errorCode() == ErrorCode.NONE.code()
-            ? OwnField.IMPAIRMENT.textIn(directory.unknownTaggedFields())
+            ? directory.impairment()
             : "has failed, and is offline";
     long total = directory.totalBytes();
     long percent = total <= 0 ? 0 : 100 - 100 * directory.usableBytes() / total;

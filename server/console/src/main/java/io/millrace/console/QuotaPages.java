@@ -3,6 +3,7 @@ package io.millrace.console;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.client.Client;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.protocol.message.AlterClientQuotasRequest;
 import io.millrace.protocol.message.AlterClientQuotasResponse;
@@ -24,8 +25,7 @@ final class QuotaPages {
 
   static void list(Client client, Lines lines) throws IOException {
     DescribeClientQuotasResponse response =
-        client
-            .cluster()
+        Machinery.of(client)
             .atAny(
                 "listing quotas",
                 VersionedRequest.of(
@@ -85,8 +85,7 @@ final class QuotaPages {
                         .build()))
             .build();
     var result =
-        client
-            .cluster()
+        Machinery.of(client)
             .atAny(
                 "setting a quota",
                 VersionedRequest.of(ApiKey.ALTER_CLIENT_QUOTAS, 1, request),

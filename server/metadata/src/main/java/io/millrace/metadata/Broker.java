@@ -3,11 +3,9 @@ package io.millrace.metadata;
 import io.millrace.metadata.record.BrokerRegistrationChangeRecord;
 import io.millrace.metadata.record.RegisterBrokerRecord;
 import io.millrace.protocol.BrokerMode;
-import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,7 +103,7 @@ public record Broker(
         new State(
             record.fenced(),
             record.inControlledShutdown(),
-            BrokerMode.in(record.unknownTaggedFields(), BrokerMode.NORMAL)));
+            BrokerMode.forId(record.mode()).orElse(BrokerMode.NORMAL)));
   }
 
   /// The record that registers the broker.
@@ -134,12 +132,8 @@ public record Broker(
               .maxSupportedVersion(each.getValue().max())
               .build());
     }
-    List<RawTaggedField> own = new ArrayList<>(storage.toFields());
-    if (mode() != BrokerMode.NORMAL) {
-      own.addAll(mode().toFields());
-      own.sort(Comparator.comparingInt(RawTaggedField::tag));
-    }
-    return RegisterBrokerRecord.builder()
+    return storage
+        .toRecord()
         .brokerId(id)
         .incarnationId(incarnationId)
         .brokerEpoch(epoch)
@@ -149,7 +143,7 @@ public record Broker(
         .fenced(fenced())
         .inControlledShutdown(inControlledShutdown())
         .logDirs(logDirs)
-        .unknownTaggedFields(own)
+        .mode(mode().idUnlessNormal())
         .build();
   }
 
@@ -170,6 +164,6 @@ public record Broker(
         new State(
             isFenced,
             inControlledShutdown() || change.inControlledShutdown() == 1,
-            BrokerMode.in(change.unknownTaggedFields(), mode())));
+            BrokerMode.forId(change.mode()).orElse(mode())));
   }
 }

@@ -1,9 +1,9 @@
 package io.millrace.metadata;
 
-import io.millrace.protocol.OwnField;
-import io.millrace.protocol.RawTaggedField;
+import io.millrace.metadata.record.RegisterBrokerRecord;
 import io.millrace.protocol.Uuid;
-import java.util.ArrayList;
+import io.millrace.protocol.message.BrokerRegistrationRequest;
+import io.millrace.protocol.message.ReportedDirectory;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -56,30 +56,51 @@ public record BrokerStorage(
     return new BrokerStorage(maxPartitions, List.copyOf(all.values()), declared);
   }
 
-  /// Reads the tagged fields of a registration or of its record.
-  public static BrokerStorage in(List<RawTaggedField> fields) {
-    long max = OwnField.MAX_PARTITIONS.in(fields);
+  public static BrokerStorage of(RegisterBrokerRecord record) {
+    return of(record.maxPartitions(), record.directoryStates(), record.declaredSettings());
+  }
+
+  public static BrokerStorage of(BrokerRegistrationRequest request) {
+    return of(request.maxPartitions(), request.directoryStates(), request.declaredSettings());
+  }
+
+  private static BrokerStorage of(long max, List<ReportedDirectory> directories, String settings) {
     SortedMap<String, String> declared = new TreeMap<>();
-    for (String line : OwnField.DECLARED_SETTINGS.textIn(fields).lines().toList()) {
+    for (String line : settings.lines().toList()) {
       String[] nameAndValue = line.split("=", 2);
       if (nameAndValue.length == 2 && SharedSettings.contains(nameAndValue[0])) {
         declared.put(nameAndValue[0], nameAndValue[1]);
       }
     }
     return new BrokerStorage(
-        max == OwnField.ABSENT ? Integer.MAX_VALUE : Math.clamp(max, 0, Integer.MAX_VALUE),
-        DirectoryStatus.in(fields),
+        max == -1 ? Integer.MAX_VALUE : Math.clamp(max, 0, Integer.MAX_VALUE),
+        DirectoryStatus.of(directories),
         Collections.unmodifiableSortedMap(declared));
   }
 
-  public List<RawTaggedField> toFields() {
-    List<RawTaggedField> fields = new ArrayList<>(DirectoryStatus.toFields(directories));
-    fields.addAll(
-        OwnField.MAX_PARTITIONS.of(
-            maxPartitions == Integer.MAX_VALUE ? OwnField.ABSENT : maxPartitions));
+  /// Starts building the record of a registration.
+  public RegisterBrokerRecord.Builder toRecord() {
+    return RegisterBrokerRecord.builder()
+        .maxPartitions(limit())
+        .directoryStates(DirectoryStatus.toMessages(directories))
+        .declaredSettings(declaredLines());
+  }
+
+  /// Starts building a registration.
+  public BrokerRegistrationRequest.Builder toRequest() {
+    return BrokerRegistrationRequest.builder()
+        .maxPartitions(limit())
+        .directoryStates(DirectoryStatus.toMessages(directories))
+        .declaredSettings(declaredLines());
+  }
+
+  private long limit() {
+    return maxPartitions == Integer.MAX_VALUE ? -1 : maxPartitions;
+  }
+
+  private String declaredLines() {
     StringBuilder lines = new StringBuilder();
     declared.forEach((name, value) -> lines.append(name).append('=').append(value).append('\n'));
-    fields.addAll(OwnField.DECLARED_SETTINGS.of(lines.toString()));
-    return fields;
+    return lines.toString();
   }
 }

@@ -1,11 +1,12 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.record.NoOpRecord;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.Uuid;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import io.millrace.protocol.message.TopicDeletion;
+import io.millrace.protocol.message.TransactionEnd;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
@@ -16,7 +17,6 @@ import org.pcollections.TreePMap;
 /// @param ends the first transaction of each producer that ended afterwards, by producer id. No
 ///   later one can have written to the topic
 public record Deletion(Key key, long deletedMs, PSortedMap<Long, End> ends) {
-  private static final int END_BYTES = 8 + 2 + 1 + 2;
 
   /// Identifies a deletion.
   ///
@@ -55,33 +55,26 @@ public record Deletion(Key key, long deletedMs, PSortedMap<Long, End> ends) {
   }
 
   NoOpRecord toRecord() {
-    byte[] name = key.name().getBytes(StandardCharsets.UTF_8);
-    ByteBuffer out = ByteBuffer.allocate(2 + name.length + 16 + 4 + 8 + ends.size() * END_BYTES);
-    out.putShort((short) name.length).put(name);
-    out.putLong(key.topicId().mostSignificantBits()).putLong(key.topicId().leastSignificantBits());
-    out.putInt(key.returnEpoch()).putLong(deletedMs);
+    List<TransactionEnd> all = new ArrayList<>();
     ends.forEach(
         (producerId, end) ->
-            out.putLong(producerId)
-                .putShort(end.producerEpoch())
-                .put((byte) (end.isCommit() ? 1 : 0))
-                .putShort(end.transactionVersion()));
-    return NoOpRecord.builder().unknownTaggedFields(OwnField.DELETION.of(out.flip())).build();
+            all.add(
+                new TransactionEnd(
+                    producerId, end.producerEpoch(), end.isCommit(), end.transactionVersion())));
+    return NoOpRecord.builder()
+        .deletion(new TopicDeletion(key.name(), key.topicId(), key.returnEpoch(), deletedMs, all))
+        .build();
   }
 
-  static Deletion read(ByteBuffer in) {
-    byte[] name = new byte[in.getShort()];
-    in.get(name);
-    Key key =
-        new Key(
-            new String(name, StandardCharsets.UTF_8),
-            new Uuid(in.getLong(), in.getLong()),
-            in.getInt());
-    long deletedMs = in.getLong();
+  static Deletion of(TopicDeletion stored) {
     PSortedMap<Long, End> ends = TreePMap.empty();
-    while (in.remaining() >= END_BYTES) {
-      ends = ends.plus(in.getLong(), new End(in.getShort(), in.get() != 0, in.getShort()));
+    for (TransactionEnd end : stored.ends()) {
+      ends =
+          ends.plus(
+              end.producerId(),
+              new End(end.producerEpoch(), end.isCommit(), end.transactionVersion()));
     }
-    return new Deletion(key, deletedMs, ends);
+    return new Deletion(
+        new Key(stored.name(), stored.topicId(), stored.returnEpoch()), stored.deletedMs(), ends);
   }
 }

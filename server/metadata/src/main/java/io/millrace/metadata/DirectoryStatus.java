@@ -1,10 +1,7 @@
 package io.millrace.metadata;
 
-import io.millrace.protocol.OwnField;
-import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import io.millrace.protocol.message.ReportedDirectory;
 import java.util.Collection;
 import java.util.List;
 
@@ -19,31 +16,23 @@ public record DirectoryStatus(Uuid id, long stamp, Impairment impairment) {
   /// Reported instead of a stamp to have the directory accepted as it is. Never recorded.
   public static final long TRUSTED = Long.MAX_VALUE;
 
-  private static final int BYTES = 16 + 8 + 1;
-
-  /// The tagged field [OwnField#DIRECTORIES]: id, stamp and impairment of each directory.
   @SuppressWarnings("EnumOrdinal") // see Impairment
-  public static List<RawTaggedField> toFields(Collection<DirectoryStatus> directories) {
-    ByteBuffer bytes = ByteBuffer.allocate(directories.size() * BYTES);
-    for (DirectoryStatus each : directories) {
-      bytes.putLong(each.id.mostSignificantBits()).putLong(each.id.leastSignificantBits());
-      bytes.putLong(each.stamp).put((byte) each.impairment.ordinal());
-    }
-    return OwnField.DIRECTORIES.of(bytes.flip());
+  public static List<ReportedDirectory> toMessages(Collection<DirectoryStatus> directories) {
+    return directories.stream()
+        .map(each -> new ReportedDirectory(each.id, each.stamp, (byte) each.impairment.ordinal()))
+        .toList();
   }
 
-  /// Empty if the sender's version does not report directories.
-  public static List<DirectoryStatus> in(List<RawTaggedField> fields) {
-    ByteBuffer bytes = OwnField.DIRECTORIES.bytesIn(fields);
-    Impairment[] impairments = Impairment.values();
-    List<DirectoryStatus> directories = new ArrayList<>();
-    while (bytes.remaining() >= BYTES) {
-      directories.add(
-          new DirectoryStatus(
-              new Uuid(bytes.getLong(), bytes.getLong()),
-              bytes.getLong(),
-              impairments[Math.min(Byte.toUnsignedInt(bytes.get()), impairments.length - 1)]));
-    }
-    return List.copyOf(directories);
+  /// An impairment of a later version counts as the worst one.
+  public static List<DirectoryStatus> of(List<ReportedDirectory> reported) {
+    Impairment[] known = Impairment.values();
+    return reported.stream()
+        .map(
+            each ->
+                new DirectoryStatus(
+                    each.id(),
+                    each.stamp(),
+                    known[Math.min(Byte.toUnsignedInt(each.impairment()), known.length - 1)]))
+        .toList();
   }
 }

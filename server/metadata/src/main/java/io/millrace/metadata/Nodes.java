@@ -37,15 +37,14 @@ public record Nodes(
   }
 
   Nodes apply(RegisterBrokerRecord record, Set<Integer> changed) {
-    return with(Broker.of(record), changed)
-        .with(record.brokerId(), BrokerStorage.in(record.unknownTaggedFields()));
+    return with(Broker.of(record), changed).with(record.brokerId(), BrokerStorage.of(record));
   }
 
   /// New stamps alone do not count as a change of the broker, because they arrive every second.
   Nodes apply(BrokerRegistrationChangeRecord change, Set<Integer> changed) {
     Broker before = existing(change.brokerId(), change);
     Broker after = before.after(change);
-    List<DirectoryStatus> reports = DirectoryStatus.in(change.unknownTaggedFields());
+    List<DirectoryStatus> reports = DirectoryStatus.of(change.directoryStates());
     BrokerStorage known = storageOf(before.id());
     boolean hasOnlyStamps =
         !reports.isEmpty() && after.equals(before) && !known.differsInImpairment(reports);

@@ -2,11 +2,8 @@ package io.millrace.metadata;
 
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.metadata.record.PartitionRecord;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.Placement;
-import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param inSync the replicas that are known to have all committed records
 /// @param leadership the leader and its epoch
 /// @param partitionEpoch grows with every change
-/// @param impairedSinceMs when it last ceased to be [#isFullyInSync], by the controller's clock;
-///   [OwnField#ABSENT] while it is whole
+/// @param impairedSinceMs when it last ceased to be [#isFullyInSync], by the controller's clock; -1
+///   while it is whole
 public record Partition(
     List<Integer> replicas,
     List<Uuid> directories,
@@ -75,7 +72,7 @@ public record Partition(
   public record Leadership(int leader, int epoch, boolean recovering, int uncleanEpoch) {
     /// The leadership of a new partition.
     public static Leadership first(int leader) {
-      return new Leadership(leader, 0, false, (int) OwnField.ABSENT);
+      return new Leadership(leader, 0, false, -1);
     }
   }
 
@@ -247,19 +244,14 @@ public record Partition(
             record.leader(),
             record.leaderEpoch(),
             record.leaderRecoveryState() == RECOVERING,
-            (int) OwnField.UNCLEAN_EPOCH.in(record.unknownTaggedFields())),
+            (int) record.uncleanEpoch()),
         record.partitionEpoch(),
-        OwnField.SINCE_MS.in(record.unknownTaggedFields()),
-        Placement.in(record.unknownTaggedFields(), Placement.FREE));
+        record.sinceMs(),
+        Placement.ofBits(record.placement(), Placement.FREE));
   }
 
   /// The record that creates the partition.
   public PartitionRecord toRecord(Uuid topicId, int index) {
-    List<RawTaggedField> own = new ArrayList<>(OwnField.SINCE_MS.of(impairedSinceMs));
-    own.addAll(OwnField.UNCLEAN_EPOCH.of(uncleanEpoch()));
-    if (!placement.equals(Placement.FREE)) {
-      own.addAll(placement.toFields());
-    }
     return PartitionRecord.builder()
         .partitionId(index)
         .topicId(topicId)
@@ -274,7 +266,9 @@ public record Partition(
         .leaderEpoch(leaderEpoch())
         .partitionEpoch(partitionEpoch)
         .directories(directories)
-        .unknownTaggedFields(own)
+        .sinceMs(impairedSinceMs)
+        .uncleanEpoch(uncleanEpoch())
+        .placement(placement.equals(Placement.FREE) ? -1 : placement.bits())
         .build();
   }
 
@@ -302,13 +296,11 @@ public record Partition(
                     isElection && recovery == RECOVERING ? epoch : uncleanEpoch()),
                 partitionEpoch + 1,
                 impairedSinceMs)
-            .with(Placement.in(change.unknownTaggedFields(), placement));
+            .with(Placement.ofBits(change.placement(), placement));
     if (after.isFullyInSync()) {
-      return after.impairedSince(OwnField.ABSENT);
+      return after.impairedSince(-1);
     }
-    return isFullyInSync()
-        ? after.impairedSince(OwnField.SINCE_MS.in(change.unknownTaggedFields()))
-        : after;
+    return isFullyInSync() ? after.impairedSince(change.sinceMs()) : after;
   }
 
   /// The partition after a ClearElrRecord, which leaves the partition epoch as it is.

@@ -4,9 +4,8 @@ import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.NoOpRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
 import io.millrace.metadata.record.TopicRecord;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.Uuid;
-import java.nio.ByteBuffer;
+import io.millrace.protocol.message.TopicDeletion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -114,22 +113,17 @@ public record Trash(
 
   /// The record that deletes a topic and puts it into the trash.
   public static RemoveTopicRecord recordToAdd(Uuid topicId, long nowMs) {
-    return RemoveTopicRecord.builder()
-        .topicId(topicId)
-        .unknownTaggedFields(OwnField.DELETED_MS.of(nowMs))
-        .build();
+    return RemoveTopicRecord.builder().topicId(topicId).deletedMs(nowMs).build();
   }
 
   /// The record that makes the trash forget a topic.
   public static NoOpRecord recordToDrop(Uuid topicId) {
-    ByteBuffer id = ByteBuffer.allocate(2 * Long.BYTES);
-    id.putLong(topicId.mostSignificantBits()).putLong(topicId.leastSignificantBits());
-    return NoOpRecord.builder().unknownTaggedFields(OwnField.PURGED_TOPIC.of(id.flip())).build();
+    return NoOpRecord.builder().purgedTopic(topicId).build();
   }
 
   Trash apply(RemoveTopicRecord record, Topic topic, PSortedMap<String, String> settings) {
-    long deletedMs = OwnField.DELETED_MS.in(record.unknownTaggedFields());
-    if (deletedMs == OwnField.ABSENT) {
+    long deletedMs = record.deletedMs();
+    if (deletedMs == -1) {
       return without(topic.id());
     }
     DeletedTopic deleted = new DeletedTopic(topic, settings, deletedMs);
@@ -149,15 +143,14 @@ public record Trash(
   }
 
   Trash apply(NoOpRecord record) {
-    ByteBuffer purged = OwnField.PURGED_TOPIC.bytesIn(record.unknownTaggedFields());
-    if (purged.hasRemaining()) {
-      return without(new Uuid(purged.getLong(), purged.getLong()));
+    if (!record.purgedTopic().isZero()) {
+      return without(record.purgedTopic());
     }
-    ByteBuffer bytes = OwnField.DELETION.bytesIn(record.unknownTaggedFields());
-    if (!bytes.hasRemaining()) {
+    TopicDeletion stored = record.deletion();
+    if (stored == null) {
       return this;
     }
-    Deletion added = Deletion.read(bytes);
+    Deletion added = Deletion.of(stored);
     Deletion known = deletions.getOrDefault(added.key(), added);
     Deletion both =
         new Deletion(added.key(), added.deletedMs(), known.ends().plusAll(added.ends()));

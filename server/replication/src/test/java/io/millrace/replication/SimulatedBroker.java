@@ -41,7 +41,7 @@ final class SimulatedBroker {
   /// Calls from other brokers that this one has not responded to yet.
   final List<Call> calls = new ArrayList<>();
 
-  SimulatedBroker(int id, SimulatedHost host, ReplicatedCluster cluster) {
+  public SimulatedBroker(int id, SimulatedHost host, ReplicatedCluster cluster) {
     this.id = id;
     this.host = host;
     this.cluster = cluster;
@@ -211,7 +211,7 @@ final class SimulatedBroker {
   }
 
   /// Starts the process.
-  void start(boolean hasLostRecords) {
+  public void start(boolean hasLostRecords) {
     Incarnation started = new Incarnation(hasLostRecords);
     process = started;
     host.tasks().start("broker", started::run);

@@ -8,6 +8,7 @@ import io.millrace.client.admin.Setting;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.fetch.Offsets;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.http.HttpReply;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.protocol.TopicPartition;
@@ -35,7 +36,7 @@ final class Descriptions {
 
   static HttpReply topics(RestCall call) {
     ArrayNode names = JsonNodeFactory.instance.arrayNode();
-    call.client().cluster().partitionCounts(null).keySet().forEach(names::add);
+    Machinery.of(call.client()).partitionCounts(null).keySet().forEach(names::add);
     return v2(names);
   }
 

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.client.Client;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.client.internal.queue.AcknowledgeType;
-import io.millrace.client.internal.queue.SessionlessQueue;
 import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
 import io.millrace.protocol.TopicPartition;
@@ -92,7 +92,7 @@ final class QueueCalls {
       return false;
     }
     Client client = lease.client();
-    new SessionlessQueue(client.cluster(), group)
+    new SessionlessQueue(Machinery.of(client), group)
         .subscribe(topic, view -> client.admin().queues().isSubscribed(group, view));
     if (lease.subscribed().size() >= MAX_SUBSCRIPTIONS) {
       lease.subscribed().clear();
@@ -110,7 +110,7 @@ final class QueueCalls {
       throws IOException {
     List<String> lines = new ArrayList<>();
     for (SessionlessQueue.Received each :
-        new SessionlessQueue(lease.reader().cluster(), group).receive(topic, limit, wait)) {
+        new SessionlessQueue(Machinery.of(lease.reader()), group).receive(topic, limit, wait)) {
       lines.add(
           json.show(json.decode(lease.schemas(), each.record()))
               .put("deliveryCount", each.deliveryCount())
@@ -147,7 +147,7 @@ final class QueueCalls {
     call.allowParameters();
     Map<SessionlessQueue.Lock, AcknowledgeType> all = read(call.request().text());
     Map<SessionlessQueue.Lock, ClientException> failed =
-        new SessionlessQueue(call.client().cluster(), call.variable("group")).acknowledge(all);
+        new SessionlessQueue(Machinery.of(call.client()), call.variable("group")).acknowledge(all);
     ObjectNode body = RestCall.object().put("acknowledged", all.size() - failed.size());
     if (failed.isEmpty()) {
       return RestCall.json(body);

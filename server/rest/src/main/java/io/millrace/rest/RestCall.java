@@ -6,6 +6,7 @@ import io.millrace.client.Client;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
@@ -66,8 +67,7 @@ record RestCall(
             .allowAutoTopicCreation(true)
             .build();
     var _ =
-        client()
-            .cluster()
+        Machinery.of(client())
             .atAny(
                 "creating topic '" + variable("topic") + "'",
                 VersionedRequest.of(ApiKey.METADATA, 13, creation),

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.cluster.Cluster;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.formats.ClusterRegistry;
@@ -155,8 +156,7 @@ public final class UserClients {
         MetadataRequest request = MetadataRequest.builder().topics(List.of()).build();
         id =
             String.valueOf(
-                client()
-                    .cluster()
+                Machinery.of(client())
                     .atAny(
                         "asking for the cluster's id",
                         VersionedRequest.of(ApiKey.METADATA, 13, request),

@@ -8,9 +8,10 @@ import io.millrace.bench.load.Percentiles;
 import io.millrace.bench.peer.Repository;
 import io.millrace.bucket.S3Server;
 import io.millrace.client.Client;
-import io.millrace.client.internal.admin.ClusterOperations;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeProcess;
+import io.millrace.ops.cluster.ClusterOperations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -190,7 +191,7 @@ final class StoreRig implements AutoCloseable {
   }
 
   long backupAgeMs() throws IOException {
-    return new ClusterOperations(client.cluster())
+    return new ClusterOperations(Machinery.of(client))
         .backup()
         .describe(INTERVAL)
         .orElseThrow()

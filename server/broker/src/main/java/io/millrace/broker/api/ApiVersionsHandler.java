@@ -1,12 +1,12 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.membership.FeatureLevels;
-import io.millrace.broker.membership.SupportedFeatures;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Caller;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.membership.FeatureLevels;
+import io.millrace.cluster.membership.SupportedFeatures;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Caller;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.protocol.ApiMessage;

@@ -1,11 +1,11 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Caller;
-import io.millrace.broker.request.HandlerDecorator;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.config.BrokerConfig;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Caller;
+import io.millrace.listeners.request.HandlerDecorator;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;

@@ -1,8 +1,9 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.peer.ControllerChannel;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.peer.ControllerChannel;
 import io.millrace.host.Clock;
+import io.millrace.listeners.route.Route;
 import io.millrace.protocol.ApiMessage;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;

@@ -1,8 +1,8 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.request.Reply;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.listeners.request.Reply;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.Proposal;

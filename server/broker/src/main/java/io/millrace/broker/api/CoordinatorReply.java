@@ -1,11 +1,11 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.request.Reply;
 import io.millrace.coordinator.Answer;
 import io.millrace.coordinator.Command;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
 import io.millrace.coordinator.Machine;
+import io.millrace.listeners.request.Reply;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.peer.ControllerResponses;
-import io.millrace.broker.peer.ControllerUnavailableException;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.peer.ControllerResponses;
+import io.millrace.cluster.peer.ControllerUnavailableException;
 import io.millrace.host.Deadline;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageReader;

@@ -1,11 +1,12 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.peer.ControllerUnavailableException;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.HandlerDecorator;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.peer.ControllerUnavailableException;
 import io.millrace.host.Deadline;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.HandlerDecorator;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
+import io.millrace.listeners.route.Route;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.FollowMetadataRequest;
@@ -41,21 +42,9 @@ public final class LatestMetadata {
     this.restEnd = link.clock().deadlineIn(Duration.ZERO);
   }
 
-  /// Makes a handler that describes settings, ACLs, users, tokens or quotas wait for the latest
-  /// metadata first. Returns any other handler unchanged.
-  public <Q extends ApiMessage> ApiHandler<Q> before(ApiHandler<Q> handler) {
-    return switch (handler.api()) {
-      case DESCRIBE_CONFIGS,
-          LIST_CONFIG_RESOURCES,
-          DESCRIBE_ACLS,
-          DESCRIBE_USER_SCRAM_CREDENTIALS,
-          DESCRIBE_DELEGATION_TOKEN,
-          RENEW_DELEGATION_TOKEN,
-          EXPIRE_DELEGATION_TOKEN,
-          DESCRIBE_CLIENT_QUOTAS ->
-          new Waiting<>(handler, this);
-      default -> handler;
-    };
+  /// Returns a route that waits for the latest metadata before it handles a request.
+  public <Q extends ApiMessage> Route<Q> before(Route<Q> route) {
+    return route.wrap(handler -> new Waiting<>(handler, this));
   }
 
   private record Waiting<Q extends ApiMessage>(ApiHandler<Q> handler, LatestMetadata latest)

@@ -1,6 +1,6 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Clock;
 import io.millrace.metadata.controller.ControllerRuntime;
 

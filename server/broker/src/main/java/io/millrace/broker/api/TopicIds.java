@@ -1,6 +1,6 @@
 package io.millrace.broker.api;
 
-import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
 import org.jspecify.annotations.Nullable;

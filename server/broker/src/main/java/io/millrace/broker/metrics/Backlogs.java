@@ -1,6 +1,6 @@
 package io.millrace.broker.metrics;
 
-import io.millrace.broker.peer.PeerConnections;
+import io.millrace.cluster.peer.PeerConnections;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.CommittedMetadata;

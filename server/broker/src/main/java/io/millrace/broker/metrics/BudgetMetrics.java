@@ -1,12 +1,18 @@
 package io.millrace.broker.metrics;
 
 import io.millrace.coordinator.StateBudget;
+import io.millrace.listeners.metrics.Exposition;
+import io.millrace.listeners.metrics.Labels;
+import io.millrace.listeners.metrics.MetricSource;
 import java.io.IOException;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /// How much of their [StateBudget]s the coordinators use, and what did not fit.
-public record BudgetMetrics(StateBudget groups, StateBudget transactions, StateBudget shares)
-    implements MetricSource {
+///
+/// @param budgets by the kind of coordinator
+public record BudgetMetrics(Map<String, StateBudget> budgets) implements MetricSource {
+
   private static final String PREFIX = "millrace_coordinator_";
 
   @Override
@@ -26,8 +32,8 @@ public record BudgetMetrics(StateBudget groups, StateBudget transactions, StateB
   }
 
   private void write(Exposition page, ToLongFunction<StateBudget> value) throws IOException {
-    page.sample(Labels.of("coordinator", "group"), value.applyAsLong(groups));
-    page.sample(Labels.of("coordinator", "transaction"), value.applyAsLong(transactions));
-    page.sample(Labels.of("coordinator", "share"), value.applyAsLong(shares));
+    for (Map.Entry<String, StateBudget> each : budgets.entrySet()) {
+      page.sample(Labels.of("coordinator", each.getKey()), value.applyAsLong(each.getValue()));
+    }
   }
 }

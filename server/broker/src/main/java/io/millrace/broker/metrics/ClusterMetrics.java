@@ -2,6 +2,9 @@ package io.millrace.broker.metrics;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
+import io.millrace.listeners.metrics.Exposition;
+import io.millrace.listeners.metrics.Labels;
+import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;

@@ -1,6 +1,9 @@
 package io.millrace.broker.metrics;
 
 import io.millrace.host.Clock;
+import io.millrace.listeners.metrics.DetailedSource;
+import io.millrace.listeners.metrics.Exposition;
+import io.millrace.listeners.metrics.Labels;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;

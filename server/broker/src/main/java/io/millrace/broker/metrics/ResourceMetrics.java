@@ -1,7 +1,10 @@
 package io.millrace.broker.metrics;
 
-import io.millrace.broker.config.Budgets;
-import io.millrace.broker.membership.NodeResources;
+import io.millrace.cluster.membership.NodeResources;
+import io.millrace.config.Budgets;
+import io.millrace.listeners.metrics.Exposition;
+import io.millrace.listeners.metrics.Labels;
+import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.health.DirectoryState;

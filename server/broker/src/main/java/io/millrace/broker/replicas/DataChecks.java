@@ -1,6 +1,6 @@
 package io.millrace.broker.replicas;
 
-import io.millrace.broker.settings.BrokerSettings;
+import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;

@@ -1,7 +1,7 @@
 package io.millrace.broker.replicas;
 
-import io.millrace.broker.peer.ControllerChannel;
-import io.millrace.broker.peer.ControllerUnavailableException;
+import io.millrace.cluster.peer.ControllerChannel;
+import io.millrace.cluster.peer.ControllerUnavailableException;
 import io.millrace.host.Host;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;

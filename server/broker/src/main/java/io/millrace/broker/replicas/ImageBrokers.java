@@ -1,6 +1,6 @@
 package io.millrace.broker.replicas;
 
-import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;

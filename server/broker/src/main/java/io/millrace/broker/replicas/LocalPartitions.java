@@ -1,7 +1,7 @@
 package io.millrace.broker.replicas;
 
-import io.millrace.broker.settings.BrokerSettings;
 import io.millrace.host.DiskFullException;
+import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
@@ -25,8 +25,6 @@ import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
-import io.millrace.tiering.read.RemoteLogs;
-import io.millrace.tiering.read.Seeding;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -74,13 +72,12 @@ public final class LocalPartitions implements ImageListener {
   ///
   /// @param assignments notifies the controller of replicas that are not where the metadata says
   /// @param moves replicas that are being moved to another directory
-  /// @param remote connects logs with the object store
+  /// @param hooks prepare a log for its role
   public record Storage(
       LogDirectories directories,
       DirectoryAssignments assignments,
       ReplicaMoves moves,
-      RemoteLogs remote,
-      Seeding seeding) {}
+      List<ReplicaHook> hooks) {}
 
   public LocalPartitions(ReplicaRoles roles, Storage storage, BrokerSettings settings) {
     this.roles = roles;
@@ -297,7 +294,7 @@ public final class LocalPartitions implements ImageListener {
       }
       if (!placement.hasLeader() || !tryPrepareForRole(name, replica, placement)) {
         roles.end(name);
-      } else if (placement.leader() == brokerId && !trySeed(name, replica, placement)) {
+      } else if (placement.leader() == brokerId && !tryPrepareLeader(name, replica, placement)) {
         unopened.add(name);
       } else if (placement.leader() == brokerId) {
         roles.lead(name, replica, registration, config.get(BrokerKeys.MIN_INSYNC_REPLICAS));
@@ -321,14 +318,19 @@ public final class LocalPartitions implements ImageListener {
     }
   }
 
-  /// Returns whether a replica has what it needs from the object store to lead.
-  private boolean trySeed(TopicPartition name, Replica replica, Partition placement)
+  /// Returns whether the hooks let a replica lead.
+  private boolean tryPrepareLeader(TopicPartition name, Replica replica, Partition placement)
       throws IOException {
     if (roles.leads(name, placement.leaderEpoch())) {
       return true;
     }
     roles.end(name);
-    return storage.seeding().tryPrepare(replica, placement);
+    for (ReplicaHook hook : storage.hooks()) {
+      if (!hook.tryPrepareLeader(replica, placement)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Reports to the controller that the log of a replica cannot be opened, so that another replica
@@ -465,7 +467,7 @@ public final class LocalPartitions implements ImageListener {
   }
 
   private void attach(PartitionLog log) {
-    storage.remote().attach(log);
+    storage.hooks().forEach(hook -> hook.attach(log));
     // A replica that is away would keep the values of the keys that are deleted meanwhile.
     log.reshaping()
         .holds()

@@ -1,6 +1,6 @@
 package io.millrace.broker.replicas;
 
-import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.replication.HostedPartition;

@@ -1,6 +1,6 @@
 package io.millrace.broker.replicas;
 
-import io.millrace.broker.peer.BrokerPeers;
+import io.millrace.cluster.peer.BrokerPeers;
 import io.millrace.connection.ApiConnection;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;

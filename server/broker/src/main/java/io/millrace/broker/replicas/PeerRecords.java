@@ -1,7 +1,7 @@
 package io.millrace.broker.replicas;
 
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.peer.PeerConnections;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.peer.PeerConnections;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.Broker;

@@ -1,7 +1,7 @@
 package io.millrace.broker.replicas;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;

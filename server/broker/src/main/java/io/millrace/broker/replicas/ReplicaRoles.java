@@ -9,6 +9,7 @@ import io.millrace.replication.Partitions;
 import io.millrace.replication.Replica;
 import io.millrace.replication.ReplicaFetchers;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,30 +22,18 @@ public final class ReplicaRoles {
   private final LeaderContext context;
   private final ReplicaFetchers fetchers;
   private final Partitions partitions;
-  private final LeadershipListener listener;
-
-  /// Notified of the partitions that this broker leads.
-  public interface LeadershipListener {
-    /// The partition is open, but clients cannot find it yet.
-    default void beforeLeading(LedPartition partition) {}
-
-    /// The partition is open, and clients can find it.
-    void onLeading(LedPartition partition);
-
-    /// The partition is about to be closed.
-    void onResigning(TopicPartition partition);
-  }
+  private final List<PartitionListener> listeners;
 
   /// @param partitions where clients find the partitions
   public ReplicaRoles(
       LeaderContext context,
       ReplicaFetchers fetchers,
       Partitions partitions,
-      LeadershipListener listener) {
+      List<PartitionListener> listeners) {
     this.context = context;
     this.fetchers = fetchers;
     this.partitions = partitions;
-    this.listener = listener;
+    this.listeners = listeners;
   }
 
   int brokerId() {
@@ -72,9 +61,9 @@ public final class ReplicaRoles {
           name,
           partition.log().logEndOffset());
     }
-    listener.beforeLeading(partition);
+    listeners.forEach(listener -> listener.beforeLeading(partition));
     partitions.add(partition);
-    listener.onLeading(partition);
+    listeners.forEach(listener -> listener.onLeading(partition));
   }
 
   /// Whether this broker leads a partition in that epoch.
@@ -99,7 +88,7 @@ public final class ReplicaRoles {
   /// Ends the role of a replica, if it has one. Its log stays open.
   void end(TopicPartition name) {
     if (partitions.find(name).isPresent()) {
-      listener.onResigning(name);
+      listeners.forEach(listener -> listener.onResigning(name));
       partitions.remove(name);
     }
     partitions.removeFollowed(name).ifPresent(fetchers::unfollow);

@@ -1,10 +1,10 @@
 package io.millrace.broker.replicas;
 
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.settings.BrokerSettings;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Host;
 import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
+import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.replication.FetcherOptions;

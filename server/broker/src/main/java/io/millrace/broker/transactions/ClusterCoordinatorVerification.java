@@ -1,7 +1,7 @@
 package io.millrace.broker.transactions;
 
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.peer.PeerConnections;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.peer.PeerConnections;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
 import io.millrace.host.Clock;

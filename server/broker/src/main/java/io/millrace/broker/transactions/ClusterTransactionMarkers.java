@@ -1,7 +1,7 @@
 package io.millrace.broker.transactions;
 
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.peer.PeerConnections;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.peer.PeerConnections;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.transaction.TransactionMarkers;
 import io.millrace.host.Clock;
@@ -12,7 +12,6 @@ import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.ByTopic;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -151,7 +150,7 @@ public final class ClusterTransactionMarkers implements TransactionMarkers {
                     .transactionResult(marker.end().isCommit())
                     .coordinatorEpoch(marker.end().coordinatorEpoch())
                     .transactionVersion((byte) marker.transactionVersion())
-                    .unknownTaggedFields(OwnField.DECIDED_MS.of(marker.end().decidedMs()))
+                    .decidedMs(marker.end().decidedMs())
                     .topics(
                         ByTopic.indexes(
                             led,

@@ -1,7 +1,7 @@
 package io.millrace.broker.transactions;
 
-import io.millrace.broker.peer.ControllerChannel;
-import io.millrace.broker.peer.ControllerUnavailableException;
+import io.millrace.cluster.peer.ControllerChannel;
+import io.millrace.cluster.peer.ControllerUnavailableException;
 import io.millrace.host.Clock;
 import io.millrace.protocol.message.AllocateProducerIdsRequest;
 import io.millrace.protocol.message.AllocateProducerIdsResponse;

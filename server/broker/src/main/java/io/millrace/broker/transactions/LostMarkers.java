@@ -62,7 +62,7 @@ public final class LostMarkers {
   }
 
   /// Aborts these open transactions of a partition if they do not end in time.
-  void watch(LedPartition partition, List<ActiveProducer> open) {
+  public void watch(LedPartition partition, List<ActiveProducer> open) {
     if (open.isEmpty()) {
       return;
     }

@@ -1,12 +1,9 @@
 package io.millrace.broker.transactions;
 
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.peer.ControllerChannel;
-import io.millrace.broker.peer.PeerConnections;
 import io.millrace.broker.replicas.PartitionLocator;
-import io.millrace.broker.settings.BrokerSettings;
-import io.millrace.broker.topics.StateTopics;
-import io.millrace.broker.trash.TrashChannel;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.peer.PeerConnections;
+import io.millrace.cluster.topics.StateTopics;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.transaction.MarkerDelivery;
@@ -14,9 +11,11 @@ import io.millrace.coordinator.transaction.TransactionMachine;
 import io.millrace.coordinator.transaction.TransactionMarkers;
 import io.millrace.coordinator.transaction.TransactionSettings;
 import io.millrace.host.Host;
+import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.TopicKeys;
+import java.util.List;
 import java.util.OptionalLong;
 
 /// The transaction coordinator of a broker, with its channels to the partitions of a transaction.
@@ -24,14 +23,15 @@ public final class Transactions {
   private final Coordinator<TransactionMachine> coordinator;
   private final TransactionMarkers ownMarkers;
   private final LostMarkers lostMarkers;
-  private final UndeletedTransactions undeleted;
+
   private final CoordinatorVerification verification;
   private final DecisionClock decisions;
 
   /// Where the ends of transactions go.
   ///
-  /// @param controller records them for deleted topics
-  public record MarkerChannels(PeerConnections brokers, ControllerChannel controller) {}
+  /// @param brokers connections reserved for markers. A quota throttles a whole connection, so
+  ///   other requests on it could delay them
+  public record MarkerChannels(PeerConnections brokers, List<TransactionEndHook> hooks) {}
 
   /// @param partitions the partitions that this broker leads
   /// @param groups writes the markers into `__consumer_offsets`
@@ -52,15 +52,15 @@ public final class Transactions {
             () ->
                 settings.effective(metadata.committed()).get(BrokerKeys.TRANSACTION_MAX_TIMEOUT_MS),
             () -> areCoordinatorsAvailable(settings, metadata.committed()));
-    undeleted = new UndeletedTransactions(metadata, lostMarkers);
+
     MarkerDelivery delivery =
         new MarkerDelivery(
             host.clock(),
-            new DeletedTopicMarkers(
+            new HookedMarkers(
                 new ClusterTransactionMarkers(
                     settings.nodeId(), metadata, ownMarkers, markers.brokers(), host),
                 metadata,
-                new TrashChannel(markers.controller(), host.clock())),
+                markers.hooks()),
             () ->
                 producerIds.next() instanceof ProducerIds.Next.Id(long id)
                     ? OptionalLong.of(id)
@@ -111,10 +111,6 @@ public final class Transactions {
   /// Writes markers into the partitions that this broker leads.
   public TransactionMarkers ownMarkers() {
     return ownMarkers;
-  }
-
-  public UndeletedTransactions undeleted() {
-    return undeleted;
   }
 
   public LostMarkers lostMarkers() {

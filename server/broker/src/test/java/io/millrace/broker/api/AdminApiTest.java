@@ -3,7 +3,7 @@ package io.millrace.broker.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.InProcessBroker;
+import io.millrace.broker.fixture.InProcessBroker;
 import io.millrace.host.Net;
 import java.net.Socket;
 import java.net.SocketException;

@@ -3,7 +3,7 @@ package io.millrace.broker.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.InProcessBroker;
+import io.millrace.broker.fixture.InProcessBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -2,14 +2,12 @@ package io.millrace.broker.replicas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.ClusterImages;
-import io.millrace.broker.archive.ControllerCatalog;
-import io.millrace.broker.peer.ControllerChannel;
-import io.millrace.broker.settings.BrokerSettings;
+import io.millrace.broker.fixture.ClusterImages;
+import io.millrace.cluster.peer.ControllerChannel;
+import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerConfigs;
-import io.millrace.metadata.config.TopicConfigs;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.metadata.record.PartitionRecord;
@@ -21,7 +19,6 @@ import io.millrace.protocol.message.AssignReplicasToDirsResponse;
 import io.millrace.replication.BrokerView;
 import io.millrace.replication.FetcherOptions;
 import io.millrace.replication.LeaderContext;
-import io.millrace.replication.LedPartition;
 import io.millrace.replication.Partitions;
 import io.millrace.replication.ReplicaFetchers;
 import io.millrace.replication.ReplicationThrottle;
@@ -30,12 +27,6 @@ import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.log.LogDirectoryOptions;
-import io.millrace.tiering.Catalog;
-import io.millrace.tiering.TieringSettings;
-import io.millrace.tiering.bucket.Buckets;
-import io.millrace.tiering.read.Downloads;
-import io.millrace.tiering.read.RemoteLogs;
-import io.millrace.tiering.read.Seeding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,13 +77,7 @@ class LocalPartitionsTest {
         };
     DirectoryAssignments assignments = new DirectoryAssignments(host, 1, () -> 1, controller);
     assignments.start();
-    Catalog catalog =
-        new ControllerCatalog(
-            1, () -> 1, ClusterImages.committed(() -> image), controller, host.clock());
-    TieringSettings settings =
-        new TieringSettings(Optional.empty(), () -> BrokerConfigs.read(Map.of()), 0);
-    Downloads downloads =
-        new Downloads(host, new Buckets(host, Optional.empty(), () -> image.archive()), settings);
+
     local =
         new LocalPartitions(
             roles(),
@@ -101,12 +86,7 @@ class LocalPartitionsTest {
                 assignments,
                 new ReplicaMoves(
                     host, 1, ClusterImages.committed(() -> image), directories, assignments),
-                new RemoteLogs(
-                    catalog,
-                    downloads,
-                    settings,
-                    _ -> TopicConfigs.effective(BrokerConfigs.read(Map.of()), Map.of())),
-                new Seeding(catalog, downloads, () -> {})),
+                List.of()),
             new BrokerSettings(1, BrokerConfigs.read(Map.of())));
   }
 
@@ -121,13 +101,7 @@ class LocalPartitionsTest {
             },
             new FetcherOptions(1, () -> 1, LIMIT, 1, 1 << 20, 1 << 20, LIMIT)),
         partitions,
-        new ReplicaRoles.LeadershipListener() {
-          @Override
-          public void onLeading(LedPartition partition) {}
-
-          @Override
-          public void onResigning(TopicPartition partition) {}
-        });
+        List.of());
   }
 
   @AfterEach

@@ -2,8 +2,8 @@ package io.millrace.broker.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.ClusterImages;
-import io.millrace.broker.InMemoryPeers;
+import io.millrace.broker.fixture.ClusterImages;
+import io.millrace.broker.fixture.InMemoryPeers;
 import io.millrace.coordinator.Machine;
 import io.millrace.host.Host;
 import io.millrace.host.jdk.JdkHost;

@@ -4,7 +4,6 @@ import io.millrace.coordinator.Command;
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.StateBudget;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -99,10 +98,7 @@ public sealed interface ShareStateCommand extends Command<ShareStateMachine, Sta
       if (epochs.leaderEpoch() < entry.epochs.leaderEpoch()) {
         return refuse(ErrorCode.FENCED_LEADER_EPOCH, null);
       }
-      long ahead =
-          epochs.generation() == OwnField.ABSENT
-              ? 0
-              : epochs.generation() - entry.epochs.generation();
+      long ahead = epochs.generation() == -1 ? 0 : epochs.generation() - entry.epochs.generation();
       if (epochs.stateEpoch() != entry.epochs.stateEpoch() || ahead < 0 || ahead > 1) {
         return refuse(ErrorCode.FENCED_STATE_EPOCH, null);
       }

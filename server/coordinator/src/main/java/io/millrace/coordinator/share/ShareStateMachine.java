@@ -15,7 +15,6 @@ import io.millrace.coordinator.share.record.ShareUpdateValue;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageReader;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -106,15 +105,15 @@ public final class ShareStateMachine implements Machine {
   }
 
   static void apply(Entry entry, ShareSnapshotValue snapshot) {
-    long generation = OwnField.GENERATION.in(snapshot.unknownTaggedFields());
+    long generation = snapshot.generation();
     // Kafka writes leader epoch 0 for a state that no leader has read.
-    boolean isUnread = generation == OwnField.ABSENT && snapshot.leaderEpoch() == 0;
+    boolean isUnread = generation == -1 && snapshot.leaderEpoch() == 0;
     entry.epochs =
         new StateEpochs(
             snapshot.stateEpoch(), isUnread ? -1 : snapshot.leaderEpoch(), Math.max(0, generation));
     entry.writerEpoch = entry.epochs.leaderEpoch();
-    entry.marks = StateMarks.in(snapshot.unknownTaggedFields());
-    if (OwnField.RANGES_IN_UPDATES.in(snapshot.unknownTaggedFields()) == OwnField.ABSENT) {
+    entry.marks = StateMarks.of(snapshot.lostCount(), snapshot.sparseEnd());
+    if (snapshot.rangesInUpdates() == -1) {
       entry.state = new DeliveryState();
     }
     entry.state.startAt(snapshot.startOffset());
@@ -125,7 +124,8 @@ public final class ShareStateMachine implements Machine {
               batch.lastOffset(),
               batch.deliveryState(),
               batch.deliveryCount(),
-              batch.unknownTaggedFields()));
+              batch.dueMs(),
+              batch.deadReason()));
     }
   }
 
@@ -136,9 +136,9 @@ public final class ShareStateMachine implements Machine {
     if (!update.stateBatches().isEmpty() || update.startOffset() > entry.state.startOffset()) {
       entry.writerEpoch = entry.epochs.leaderEpoch();
     }
-    entry.marks = entry.marks.max(StateMarks.in(update.unknownTaggedFields()));
-    long generation = OwnField.GENERATION.in(update.unknownTaggedFields());
-    if (generation != OwnField.ABSENT) {
+    entry.marks = entry.marks.max(StateMarks.of(update.lostCount(), update.sparseEnd()));
+    long generation = update.generation();
+    if (generation != -1) {
       entry.epochs = entry.epochs.withGeneration(generation);
       update
           .stateBatches()
@@ -153,7 +153,8 @@ public final class ShareStateMachine implements Machine {
               batch.lastOffset(),
               batch.deliveryState(),
               batch.deliveryCount(),
-              batch.unknownTaggedFields()));
+              batch.dueMs(),
+              batch.deadReason()));
     }
   }
 

@@ -1,10 +1,5 @@
 package io.millrace.coordinator.share;
 
-import io.millrace.protocol.OwnField;
-import io.millrace.protocol.RawTaggedField;
-import java.util.ArrayList;
-import java.util.List;
-
 /// The numbers that a partition leader stores beside the ranges. They only grow, so a write can be
 /// repeated. Setting the start offset of a group clears them.
 ///
@@ -14,17 +9,19 @@ import java.util.List;
 public record StateMarks(long lostCount, long sparseEnd) {
   public static final StateMarks NONE = new StateMarks(0, 0);
 
-  /// Reads the marks from the unknown tagged fields of a message.
-  public static StateMarks in(List<RawTaggedField> tags) {
-    return NONE.max(new StateMarks(OwnField.LOST_COUNT.in(tags), OwnField.SPARSE_END.in(tags)));
+  /// Reads the fields of a message, which are -1 if they are missing.
+  public static StateMarks of(long lostCount, long sparseEnd) {
+    return NONE.max(new StateMarks(lostCount, sparseEnd));
   }
 
-  /// Returns tagged fields with lower tags, followed by the marks.
-  public List<RawTaggedField> after(List<RawTaggedField> others) {
-    List<RawTaggedField> tags = new ArrayList<>(others);
-    tags.addAll(OwnField.LOST_COUNT.of(lostCount > 0 ? lostCount : OwnField.ABSENT));
-    tags.addAll(OwnField.SPARSE_END.of(sparseEnd > 0 ? sparseEnd : OwnField.ABSENT));
-    return tags;
+  /// The value for a message, which leaves a zero out.
+  public long lostCountField() {
+    return lostCount > 0 ? lostCount : -1;
+  }
+
+  /// The value for a message, which leaves a zero out.
+  public long sparseEndField() {
+    return sparseEnd > 0 ? sparseEnd : -1;
   }
 
   StateMarks max(StateMarks other) {

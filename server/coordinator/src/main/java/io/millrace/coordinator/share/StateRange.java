@@ -1,6 +1,5 @@
 package io.millrace.coordinator.share;
 
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.RawTaggedField;
 import java.util.Comparator;
 import java.util.List;
@@ -25,15 +24,15 @@ public record StateRange(long first, long last, Status status, short deliveryCou
   /// What has become of the records. Those that are neither available nor finished are *dead*: they
   /// await the dead-letter topic, and the status says how their last delivery ended.
   public enum Status {
-    AVAILABLE(OwnField.ABSENT),
+    AVAILABLE(-1),
     /// Accepted, given up, or without a record.
-    FINISHED(OwnField.ABSENT),
+    FINISHED(-1),
     REJECTED(1),
     RELEASED(2),
     LOCK_EXPIRED(3),
     CONSUMER_CLOSED(4),
     /// Kafka stores no reason.
-    UNKNOWN(OwnField.ABSENT);
+    UNKNOWN(-1);
 
     private final long reasonCode;
 
@@ -58,7 +57,14 @@ public record StateRange(long first, long last, Status status, short deliveryCou
   /// The constructor of a message's state batch.
   @FunctionalInterface
   public interface Encoding<T> {
-    T of(long first, long last, byte state, short deliveryCount, List<RawTaggedField> tags);
+    T of(
+        long first,
+        long last,
+        byte state,
+        short deliveryCount,
+        long dueMs,
+        long deadReason,
+        List<RawTaggedField> unknown);
   }
 
   /// Finished offsets keep no delivery count, so that their ranges can be joined.
@@ -73,26 +79,22 @@ public record StateRange(long first, long last, Status status, short deliveryCou
 
   /// Converts a message's state batch.
   public static StateRange decode(
-      long first, long last, byte state, short deliveryCount, List<RawTaggedField> tags) {
+      long first, long last, byte state, short deliveryCount, long dueMs, long deadReason) {
     return switch (state) {
       case ACKNOWLEDGED_STATE, ARCHIVED_STATE -> finished(first, last);
       case ARCHIVING_STATE ->
-          new StateRange(
-              first, last, Status.ofDead(OwnField.DEAD_REASON.in(tags)), deliveryCount, 0);
-      default ->
-          new StateRange(
-              first, last, Status.AVAILABLE, deliveryCount, Math.max(0, OwnField.DUE_MS.in(tags)));
+          new StateRange(first, last, Status.ofDead(deadReason), deliveryCount, 0);
+      default -> new StateRange(first, last, Status.AVAILABLE, deliveryCount, Math.max(0, dueMs));
     };
   }
 
   public <T> T encode(Encoding<T> encoding) {
     if (status.isDead()) {
       return encoding.of(
-          first, last, ARCHIVING_STATE, deliveryCount, OwnField.DEAD_REASON.of(status.reasonCode));
+          first, last, ARCHIVING_STATE, deliveryCount, -1, status.reasonCode, List.of());
     }
     byte state = status == Status.FINISHED ? ACKNOWLEDGED_STATE : AVAILABLE_STATE;
-    return encoding.of(
-        first, last, state, deliveryCount, OwnField.DUE_MS.of(dueMs > 0 ? dueMs : OwnField.ABSENT));
+    return encoding.of(first, last, state, deliveryCount, dueMs > 0 ? dueMs : -1, -1, List.of());
   }
 
   /// The same state for other offsets.

@@ -6,8 +6,6 @@ import io.millrace.coordinator.share.record.ShareSnapshotKey;
 import io.millrace.coordinator.share.record.ShareSnapshotValue;
 import io.millrace.coordinator.share.record.ShareUpdateKey;
 import io.millrace.coordinator.share.record.ShareUpdateValue;
-import io.millrace.protocol.OwnField;
-import io.millrace.protocol.RawTaggedField;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,7 +23,7 @@ final class StateRecords {
 
   /// The record that replaces the state.
   static StateRecord snapshot(SharePartitionKey key, StateEpochs epochs, long start, long nowMs) {
-    return snapshot(key, epochs, start, StateMarks.NONE, nowMs, OwnField.ABSENT);
+    return snapshot(key, epochs, start, StateMarks.NONE, nowMs, -1);
   }
 
   private static StateRecord snapshot(
@@ -35,8 +33,7 @@ final class StateRecords {
       StateMarks marks,
       long nowMs,
       long rangesInUpdates) {
-    List<RawTaggedField> tags = new ArrayList<>(OwnField.GENERATION.of(epochs.generation()));
-    tags.addAll(OwnField.RANGES_IN_UPDATES.of(rangesInUpdates));
+
     return StateRecord.of(
         snapshotKey(key),
         ShareSnapshotValue.builder()
@@ -45,7 +42,10 @@ final class StateRecords {
             .startOffset(start)
             .createTimestamp(nowMs)
             .writeTimestamp(nowMs)
-            .unknownTaggedFields(marks.after(tags))
+            .generation(epochs.generation())
+            .rangesInUpdates(rangesInUpdates)
+            .lostCount(marks.lostCountField())
+            .sparseEnd(marks.sparseEndField())
             .build(),
         VERSION);
   }
@@ -71,13 +71,7 @@ final class StateRecords {
               limit));
     }
     records.add(
-        snapshot(
-            key,
-            epochs,
-            state.startOffset(),
-            marks,
-            nowMs,
-            records.isEmpty() ? OwnField.ABSENT : 1));
+        snapshot(key, epochs, state.startOffset(), marks, nowMs, records.isEmpty() ? -1 : 1));
     return records;
   }
 
@@ -94,7 +88,7 @@ final class StateRecords {
     List<StateRecord> records = new ArrayList<>(1);
     for (int from = 0; from == 0 || from < ranges.size(); from += perRecord) {
       List<StateRange> some = ranges.subList(from, Math.min(ranges.size(), from + perRecord));
-      records.add(update(key, leaderEpoch, start, some, marks.after(List.of())));
+      records.add(update(key, leaderEpoch, start, some, -1, marks));
     }
     return records;
   }
@@ -106,7 +100,8 @@ final class StateRecords {
         next.leaderEpoch(),
         DeliveryState.NO_START,
         ranges,
-        OwnField.GENERATION.of(next.generation()));
+        next.generation(),
+        StateMarks.NONE);
   }
 
   private static StateRecord update(
@@ -114,7 +109,8 @@ final class StateRecords {
       int leaderEpoch,
       long start,
       List<StateRange> ranges,
-      List<RawTaggedField> tags) {
+      long generation,
+      StateMarks marks) {
     List<ShareUpdateValue.StateBatch> batches = new ArrayList<>(ranges.size());
     for (StateRange range : ranges) {
       batches.add(range.encode(ShareUpdateValue.StateBatch::new));
@@ -125,7 +121,9 @@ final class StateRecords {
             .leaderEpoch(leaderEpoch)
             .startOffset(start)
             .stateBatches(batches)
-            .unknownTaggedFields(tags)
+            .generation(generation)
+            .lostCount(marks.lostCountField())
+            .sparseEnd(marks.sparseEndField())
             .build(),
         VERSION);
   }

@@ -1,6 +1,5 @@
 package io.millrace.coordinator.share;
 
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ public record StateResult(
 
   /// Whether a summary is of a partition that the group has subscribed to.
   public boolean isInitialized() {
-    return isDone() && epochs.generation() != OwnField.ABSENT;
+    return isDone() && epochs.generation() != -1;
   }
 
   /// The error and its message, for a log.

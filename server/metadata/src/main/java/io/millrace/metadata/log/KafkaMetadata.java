@@ -41,7 +41,6 @@ import io.millrace.metadata.record.UnregisterBrokerRecord;
 import io.millrace.metadata.record.UnregisterControllerRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.metadata.record.ZkMigrationStateRecord;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
@@ -316,8 +315,8 @@ public final class KafkaMetadata implements MetadataLog.Follower {
         List.of(directory),
         Partition.Reassignment.NONE,
         Partition.InSync.of(List.of(broker)),
-        new Partition.Leadership(broker, partition.leaderEpoch(), false, (int) OwnField.ABSENT),
+        new Partition.Leadership(broker, partition.leaderEpoch(), false, -1),
         partition.partitionEpoch(),
-        OwnField.ABSENT);
+        -1);
   }
 }

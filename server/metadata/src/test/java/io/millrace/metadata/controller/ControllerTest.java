@@ -30,7 +30,6 @@ import io.millrace.metadata.controller.topic.CreateTopics.ManualAssignment;
 import io.millrace.metadata.controller.topic.CreateTopics.NewTopic;
 import io.millrace.metadata.controller.topic.DeleteTopics;
 import io.millrace.metadata.controller.topic.DeleteTopics.TopicRef;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
@@ -67,7 +66,7 @@ class ControllerTest {
                 Partition.InSync.of(List.of(1)),
                 Partition.Leadership.first(1),
                 0,
-                OwnField.ABSENT));
+                -1));
     assertThat(image.topic(topic.id())).contains(topic);
     assertThat(image.config(ConfigResource.topic("t"))).isEqualTo(Map.of("retention.ms", "1000"));
   }

@@ -9,7 +9,6 @@ import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.controller.partition.AlterPartition;
 import io.millrace.metadata.controller.partition.AlterPartition.IsrMember;
 import io.millrace.metadata.controller.partition.AlterPartition.IsrProposal;
-import io.millrace.protocol.OwnField;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +32,7 @@ final class ImpairedSinceTest {
   void itIsTheTimeOfTheFirstLossUntilThePartitionIsWhole() {
     submit(100, Clusters.create(Clusters.topic("t", 1, 2)));
     assertThat(partition("t").isFullyInSync()).isTrue();
-    assertThat(partition("t").impairedSinceMs()).isEqualTo(OwnField.ABSENT);
+    assertThat(partition("t").impairedSinceMs()).isEqualTo(-1);
 
     int leader = partition("t").leader();
     int follower = 3 - leader;
@@ -50,7 +49,7 @@ final class ImpairedSinceTest {
     submit(500, Clusters.unfence(image, follower));
     assertThat(partition("t").impairedSinceMs()).isEqualTo(200);
     submit(600, allInSync("t"));
-    assertThat(partition("t").impairedSinceMs()).isEqualTo(OwnField.ABSENT);
+    assertThat(partition("t").impairedSinceMs()).isEqualTo(-1);
   }
 
   private AlterPartition allInSync(String topic) {

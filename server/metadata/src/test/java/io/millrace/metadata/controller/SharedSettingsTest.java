@@ -112,7 +112,7 @@ class SharedSettingsTest {
             usual.rack(),
             usual.logDirs(),
             usual.features(),
-            StorageProof.in(storage.toFields(), -1)));
+            StorageProof.of(storage.toRequest().build())));
   }
 
   @Test

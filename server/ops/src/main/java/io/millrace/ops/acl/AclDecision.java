@@ -1,11 +1,11 @@
 package io.millrace.ops.acl;
 
-import io.millrace.broker.access.AclIndex;
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.ResourceType;
 import io.millrace.client.Client;
 import io.millrace.client.admin.AccessRule;
 import io.millrace.client.admin.Setting;
+import io.millrace.listeners.access.AclIndex;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.ResourceType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,6 @@
 package io.millrace.storage.repair;
 
 import io.millrace.host.Disk;
-import io.millrace.protocol.OwnField;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogNames;
@@ -47,7 +46,7 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
         : Optional.of(new LossReport(LostOffsets.merged(search.missing), setAside));
   }
 
-  /// The report in the form of [OwnField#LOSSES].
+  /// The report in the form of the field `losses` of DescribeLogDirs.
   public String toText() {
     StringBuilder text = new StringBuilder();
     text.append(text(missing));

@@ -15,7 +15,7 @@ public enum AcknowledgeType {
     this.code = (byte) code;
   }
 
-  byte code() {
+  public byte code() {
     return code;
   }
 }

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the acquired records in a partition's batches. The batches may have other records too, and
 /// an acquired offset may have none, because it is a transaction marker or was compacted away.
-final class AcquiredReader {
+public final class AcquiredReader {
   /// The acquired offsets of a partition.
   ///
   /// @param held ascending
   /// @param damage why some of them are unreadable, and are released; null if none are
-  record Result(List<Held> held, @Nullable String damage) {}
+  public record Result(List<Held> held, @Nullable String damage) {}
 
   private final QueuePartition partition;
   private final List<ShareFetchResponse.AcquiredRecords> ranges;
@@ -54,7 +54,7 @@ final class AcquiredReader {
   /// Reads the batches.
   ///
   /// @throws ClientException.Refused if the library of a compression codec is missing
-  static Result read(
+  public static Result read(
       QueuePartition partition,
       ByteBuffer batches,
       List<ShareFetchResponse.AcquiredRecords> acquired) {

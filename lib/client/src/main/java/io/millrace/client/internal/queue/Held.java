@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /// An acquired record, or a range of acquired offsets without readable records. The fields that
 /// change are guarded by the lock of [Dispatcher].
-final class Held {
+public final class Held {
   final QueuePartition partition;
-  final long first;
-  final long last;
-  final @Nullable StoredRecord<byte[], byte[]> record;
-  int deliveryCount;
+  public final long first;
+  public final long last;
+  public final @Nullable StoredRecord<byte[], byte[]> record;
+  public int deliveryCount;
 
   /// Identifies the request that took or renewed the lock. The locks of one request end together.
   long lease;
@@ -18,7 +18,7 @@ final class Held {
   long lockedNanos;
 
   /// Null until the handler has returned.
-  @Nullable AcknowledgeType outcome;
+  public @Nullable AcknowledgeType outcome;
 
   boolean isStarted;
 

@@ -5,7 +5,8 @@ import io.millrace.protocol.Uuid;
 
 /// A partition of one incarnation of a topic. Share groups address topics by id.
 
-record QueuePartition(Uuid topicId, TopicPartition name) implements Comparable<QueuePartition> {
+public record QueuePartition(Uuid topicId, TopicPartition name)
+    implements Comparable<QueuePartition> {
   int index() {
     return name.partition();
   }

@@ -5,19 +5,19 @@ import io.millrace.protocol.message.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /// The error code of a response, which may be `NONE`, with the broker's explanation.
-record Refusal(ErrorCode code, @Nullable String message) {
-  static final Refusal NONE = new Refusal(ErrorCode.NONE, null);
+public record Refusal(ErrorCode code, @Nullable String message) {
+  public static final Refusal NONE = new Refusal(ErrorCode.NONE, null);
 
-  static Refusal of(short code, @Nullable String message) {
+  public static Refusal of(short code, @Nullable String message) {
     return new Refusal(ErrorCode.forCode(code), message);
   }
 
-  boolean isError() {
+  public boolean isError() {
     return code != ErrorCode.NONE;
   }
 
   /// Whether the broker does not lead the partition, and so has forgotten its locks.
-  boolean isMoved() {
+  public boolean isMoved() {
     return switch (code) {
       case NOT_LEADER_OR_FOLLOWER,
           FENCED_LEADER_EPOCH,
@@ -29,7 +29,7 @@ record Refusal(ErrorCode code, @Nullable String message) {
   }
 
   /// Whether the error ends the subscription, because retrying would not help.
-  boolean isFatal() {
+  public boolean isFatal() {
     return switch (code) {
       case GROUP_AUTHORIZATION_FAILED,
           TOPIC_AUTHORIZATION_FAILED,
@@ -41,11 +41,11 @@ record Refusal(ErrorCode code, @Nullable String message) {
     };
   }
 
-  ClientException toException(String what) {
+  public ClientException toException(String what) {
     return ClientException.Refused.because(what, code, message);
   }
 
-  String describe() {
+  public String describe() {
     return (message == null || message.isEmpty() ? code.message() : message) + " (" + code + ")";
   }
 }

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The membership in a share group. Members never wait for each other, and their locks depend on
 /// their share sessions, so all that heartbeats yield is the partitions to fetch from.
-final class ShareMember {
+public final class ShareMember {
   private static final int NEWEST = 1;
   private static final int JOIN = 0;
   private static final int LEAVE = -1;
 
   /// Receives the results of heartbeats.
-  interface Owner {
+  public interface Owner {
     /// Called after each attempt, whatever its result.
     ///
     /// @param assignment the indexes of the partitions, by topic id
@@ -50,7 +50,7 @@ final class ShareMember {
   /// Whether the coordinator may know this member.
   private boolean hasAsked;
 
-  ShareMember(Cluster cluster, QueueSettings settings, String id, Owner owner) {
+  public ShareMember(Cluster cluster, QueueSettings settings, String id, Owner owner) {
     this.cluster = cluster;
     this.settings = settings;
     this.id = id;
@@ -60,7 +60,7 @@ final class ShareMember {
   }
 
   /// Sends heartbeats until [#leave] is called, and then leaves the group.
-  void run() throws InterruptedException {
+  public void run() throws InterruptedException {
     try {
       for (Duration pause = Duration.ZERO; !stop.await(pause); ) {
         pause = beat();
@@ -79,7 +79,7 @@ final class ShareMember {
   }
 
   /// Does not block.
-  void leave() {
+  public void leave() {
     stop.give();
   }
 

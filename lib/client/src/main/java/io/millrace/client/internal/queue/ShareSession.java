@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A member's share session with one broker, and the connection that it depends on. It has one
 /// request at a time. Only [#disconnect] may be called from other threads.
-final class ShareSession {
+public final class ShareSession {
   /// The first version with an exact record limit (KIP-1206) and renewals (KIP-1222).
-  static final int VERSION = 2;
+  public static final int VERSION = 2;
 
   private static final int INITIAL_EPOCH = 0;
   private static final int FINAL_EPOCH = -1;

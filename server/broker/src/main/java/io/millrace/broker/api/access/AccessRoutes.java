@@ -1,19 +1,21 @@
 package io.millrace.broker.api.access;
 
-import io.millrace.broker.access.Authorizer;
-import io.millrace.broker.access.Operation;
 import io.millrace.broker.api.ControllerLink;
 import io.millrace.broker.api.ControllerReply;
-import io.millrace.broker.api.Guard;
+import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.api.LocalController;
-import io.millrace.broker.api.Route;
-import io.millrace.broker.request.ApiHandler;
+import io.millrace.config.BrokerConfig;
 import io.millrace.host.Clock;
 import io.millrace.host.Host;
-import io.millrace.metadata.config.Config;
+import io.millrace.listeners.access.Authorizer;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.route.Guard;
+import io.millrace.listeners.route.Route;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.access.WriteDelegationToken;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.AlterUserScramCredentialsRequest;
 import io.millrace.protocol.message.WriteDelegationTokenRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,9 @@ import java.util.Optional;
 /// The APIs of authentication, users, ACLs, delegation tokens and quotas.
 public final class AccessRoutes {
   private final LocalController local;
+  private final LatestMetadata latest;
+  private final BrokerConfig config;
+  private final Route<AlterUserScramCredentialsRequest> alterUsers;
   private final List<Route<?>> changes = new ArrayList<>();
 
   /// The routes for ACLs that need no controller.
@@ -29,19 +34,23 @@ public final class AccessRoutes {
 
   private final Route<WriteDelegationTokenRequest> writeToken;
 
-  public AccessRoutes(LocalController local, boolean hasAuthorizer) {
+  public AccessRoutes(LocalController local, LatestMetadata latest, BrokerConfig config) {
     this.local = local;
+    this.latest = latest;
+    this.config = config;
     ControllerRuntime runtime = local.runtime();
     Clock clock = local.clock();
-    changes.add(new Route<>(new AlterUsersHandler(runtime, clock), AccessGuards::alterUsers));
+    alterUsers = new Route<>(new AlterUsersHandler(runtime, clock), AccessGuards::alterUsers);
     changes.add(new Route<>(new QuotaHandlers.Alter(runtime, clock), AccessGuards::alterQuotas));
-    if (hasAuthorizer) {
+    if (Authorizer.isConfigured(config.settings())) {
       changes.add(new Route<>(new AclHandlers.Create(runtime, clock), AccessGuards::createRules));
       changes.add(new Route<>(new AclHandlers.Delete(runtime, clock), AccessGuards::deleteRules));
       aclQueries =
           List.of(
-              new Route<>(
-                  new AclHandlers.Describe(local.metadata()), Guard.cluster(Operation.DESCRIBE)));
+              latest.before(
+                  new Route<>(
+                      new AclHandlers.Describe(local.metadata()),
+                      Guard.cluster(Operation.DESCRIBE))));
     } else {
       aclQueries = DisabledAclHandlers.all().stream().<Route<?>>map(AccessRoutes::open).toList();
     }
@@ -61,33 +70,45 @@ public final class AccessRoutes {
     List<Route<?>> all = new ArrayList<>(changes);
     all.addAll(aclQueries);
     all.add(writeToken);
+    all.add(alterUsers.wrap(handler -> new NodeUserCheck(handler, config)));
     return all;
   }
 
   public List<Route<?>> forwarded(ControllerLink link) {
-    return changes.stream().<Route<?>>map(route -> link.forwardAndEnforce(route)).toList();
+    List<Route<?>> all = new ArrayList<>();
+    changes.forEach(route -> all.add(link.forwardAndEnforce(route)));
+    all.add(
+        link.forwardAndEnforce(alterUsers)
+            .wrap(handler -> new OneChangePerUser(new NodeUserCheck(handler, config))));
+    return all;
   }
 
   /// The routes that a broker serves from its own metadata.
   public List<Route<?>> atBroker() {
     List<Route<?>> all = new ArrayList<>(aclQueries);
     all.add(
-        new Route<>(new DescribeUsersHandler(local.metadata()), Guard.cluster(Operation.DESCRIBE)));
+        latest.before(
+            new Route<>(
+                new DescribeUsersHandler(local.metadata()), Guard.cluster(Operation.DESCRIBE))));
     all.add(
-        new Route<>(
-            new QuotaHandlers.Describe(local.metadata()),
-            Guard.cluster(Operation.DESCRIBE_CONFIGS)));
+        latest.before(
+            new Route<>(
+                new QuotaHandlers.Describe(local.metadata()),
+                Guard.cluster(Operation.DESCRIBE_CONFIGS))));
     return all;
   }
 
   /// The routes for delegation tokens. Their handlers do the authorization, because it depends on
   /// the owner and the renewers of each token.
-  public List<Route<?>> ofTokens(
-      Host host, Config settings, Optional<Authorizer> authorizer, ControllerLink link) {
+  public List<Route<?>> ofTokens(Host host, Optional<Authorizer> authorizer, ControllerLink link) {
 
     return new TokenHandlers(
-            host, local.metadata(), settings, authorizer, forwardTokenWrites(link).handler())
-        .all().stream().<Route<?>>map(AccessRoutes::open).toList();
+            host,
+            local.metadata(),
+            config.settings(),
+            authorizer,
+            forwardTokenWrites(link).handler())
+        .all().stream().<Route<?>>map(handler -> latest.before(open(handler))).toList();
   }
 
   /// The route through which a broker asks the controller to store a delegation token.

@@ -1,13 +1,13 @@
 package io.millrace.broker.api.access;
 
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.ResourceType;
 import io.millrace.broker.api.ControllerReply;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Clock;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.ResourceType;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.Acl;
 import io.millrace.metadata.AclFilter;
 import io.millrace.metadata.controller.ControllerRuntime;

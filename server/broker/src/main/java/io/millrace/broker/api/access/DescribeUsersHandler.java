@@ -1,9 +1,9 @@
 package io.millrace.broker.api.access;
 
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ScramCredentials;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;

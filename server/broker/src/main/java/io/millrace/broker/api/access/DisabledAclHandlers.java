@@ -1,7 +1,7 @@
 package io.millrace.broker.api.access;
 
 import io.millrace.broker.api.StatelessHandler;
-import io.millrace.broker.request.ApiHandler;
+import io.millrace.listeners.request.ApiHandler;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.CreateAclsRequest;
 import io.millrace.protocol.message.CreateAclsResponse;

@@ -1,14 +1,15 @@
 package io.millrace.broker.api.access;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.HandlerDecorator;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.config.BrokerConfig;
+import io.millrace.config.SaslSettings;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.HandlerDecorator;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.message.AlterUserScramCredentialsRequest;
 import io.millrace.protocol.message.AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
 import io.millrace.protocol.message.AlterUserScramCredentialsResponse;
 import io.millrace.protocol.message.AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult;
-import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.security.sasl.Scram;
 import java.io.IOException;
@@ -16,28 +17,27 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Rejects a different password for a user that the nodes authenticate as. Otherwise the nodes
 /// would lock each other out, along with any operator who could undo the change.
-public final class NodeUserCheck implements HandlerDecorator<AlterUserScramCredentialsRequest> {
+final class NodeUserCheck implements HandlerDecorator<AlterUserScramCredentialsRequest> {
   private final ApiHandler<AlterUserScramCredentialsRequest> handler;
-  private final Map<String, String> passwords;
 
-  private NodeUserCheck(
-      ApiHandler<AlterUserScramCredentialsRequest> handler, Map<String, String> passwords) {
+  /// The passwords with which nodes authenticate to each other, by user.
+  private final Map<String, String> passwords = new TreeMap<>();
+
+  NodeUserCheck(ApiHandler<AlterUserScramCredentialsRequest> handler, BrokerConfig config) {
     this.handler = handler;
-    this.passwords = passwords;
-  }
-
-  /// Wraps the handler of this API in the check. Returns any other handler unchanged.
-  ///
-  /// @param passwords the passwords of the nodes' users
-  @SuppressWarnings("unchecked") // the requests of a handler are of the class of its API
-  public static ApiHandler<?> over(ApiHandler<?> handler, Map<String, String> passwords) {
-    return handler.api() == ApiKey.ALTER_USER_SCRAM_CREDENTIALS && !passwords.isEmpty()
-        ? new NodeUserCheck((ApiHandler<AlterUserScramCredentialsRequest>) handler, passwords)
-        : handler;
+    for (SaslSettings logins : config.betweenNodes()) {
+      logins
+          .ownUser()
+          .ifPresent(
+              user ->
+                  Optional.ofNullable(logins.users().passwords(true).get(user))
+                      .ifPresent(password -> passwords.put(user, password)));
+    }
   }
 
   @Override

@@ -1,13 +1,12 @@
 package io.millrace.broker.api.access;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.HandlerDecorator;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.HandlerDecorator;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.message.AlterUserScramCredentialsRequest;
 import io.millrace.protocol.message.AlterUserScramCredentialsResponse;
 import io.millrace.protocol.message.AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult;
-import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.util.HashSet;
@@ -19,22 +18,14 @@ import java.util.stream.Stream;
 /// Refuses several changes to one user in one request, as Kafka does (KIP-554). It stands on the
 /// listeners for clients only: the controller does not know the software behind a forwarded
 /// request.
-public final class OneChangePerUser implements HandlerDecorator<AlterUserScramCredentialsRequest> {
+final class OneChangePerUser implements HandlerDecorator<AlterUserScramCredentialsRequest> {
   /// Released versions of this client change both mechanisms of a user in one request.
   private static final String OWN_CLIENT = "millrace-client";
 
   private final ApiHandler<AlterUserScramCredentialsRequest> handler;
 
-  private OneChangePerUser(ApiHandler<AlterUserScramCredentialsRequest> handler) {
+  OneChangePerUser(ApiHandler<AlterUserScramCredentialsRequest> handler) {
     this.handler = handler;
-  }
-
-  /// The handler behind the check; any other handler as it is.
-  @SuppressWarnings("unchecked") // the requests of a handler are of the class of its API
-  public static ApiHandler<?> over(ApiHandler<?> handler) {
-    return handler.api() == ApiKey.ALTER_USER_SCRAM_CREDENTIALS
-        ? new OneChangePerUser((ApiHandler<AlterUserScramCredentialsRequest>) handler)
-        : handler;
   }
 
   @Override

@@ -1,12 +1,12 @@
 package io.millrace.broker.api.access;
 
 import io.millrace.broker.api.ControllerReply;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.quota.QuotaKey;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Clock;
+import io.millrace.listeners.quota.QuotaKey;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.QuotaEntity;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.access.AlterQuotas;

@@ -1,11 +1,11 @@
 package io.millrace.broker.api.access;
 
-import io.millrace.broker.login.AuthenticationSession;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Notices;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
+import io.millrace.listeners.login.AuthenticationSession;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Notices;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.SaslAuthenticateRequest;

@@ -1,16 +1,16 @@
 package io.millrace.broker.api.access;
 
-import io.millrace.broker.access.Authorizer;
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Permissions;
-import io.millrace.broker.access.ResourceType;
-import io.millrace.broker.login.Principal;
-import io.millrace.broker.login.TokenSecrets;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Host;
+import io.millrace.listeners.access.Authorizer;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.Permissions;
+import io.millrace.listeners.access.ResourceType;
+import io.millrace.listeners.login.Principal;
+import io.millrace.listeners.login.TokenSecrets;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.access.WriteDelegationToken;

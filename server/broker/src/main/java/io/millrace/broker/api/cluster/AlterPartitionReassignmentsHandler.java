@@ -1,10 +1,10 @@
 package io.millrace.broker.api.cluster;
 
 import io.millrace.broker.api.ControllerReply;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.decision.PartitionOutcome;
 import io.millrace.metadata.controller.partition.AlterPartitionReassignments;
@@ -59,7 +59,7 @@ public final class AlterPartitionReassignmentsHandler
     boolean mayChangeFactor = request.allowReplicationFactorChange();
     return replies.propose(
         new AlterPartitionReassignments(
-            wanted, mayChangeFactor, Placement.in(request.unknownTaggedFields(), Placement.PINNED)),
+            wanted, mayChangeFactor, Placement.ofBits(request.placement(), Placement.PINNED)),
         request.timeoutMs(),
         outcomes -> response(outcomes, mayChangeFactor),
         failure -> ClusterRefusals.of(request, failure.error(), failure.message()));

@@ -1,9 +1,9 @@
 package io.millrace.broker.api.cluster;
 
 import io.millrace.broker.replicas.ReplicaMoves;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.AlterReplicaLogDirsRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsResponse;

@@ -1,8 +1,8 @@
 package io.millrace.broker.api.cluster;
 
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.api.Guard;
-import io.millrace.broker.request.Reply;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.route.Guard;
 import io.millrace.protocol.message.AlterPartitionReassignmentsRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsRequest;
 import io.millrace.protocol.message.AlterReplicaLogDirsResponse;

@@ -1,15 +1,15 @@
 package io.millrace.broker.api.cluster;
 
-import io.millrace.broker.access.Operation;
 import io.millrace.broker.api.ControllerLink;
 import io.millrace.broker.api.Controllers;
-import io.millrace.broker.api.Guard;
 import io.millrace.broker.api.LocalController;
-import io.millrace.broker.api.Route;
 import io.millrace.broker.replicas.ReplicaMoves;
-import io.millrace.broker.request.ApiHandler;
 import io.millrace.host.Clock;
 import io.millrace.host.Disk;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.route.Guard;
+import io.millrace.listeners.route.Route;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.balance.Balancer;

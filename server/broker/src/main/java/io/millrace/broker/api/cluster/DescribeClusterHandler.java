@@ -2,14 +2,13 @@ package io.millrace.broker.api.cluster;
 
 import io.millrace.broker.api.AuthorizedOperations;
 import io.millrace.broker.api.Controllers;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.ApiMessage;
-import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeClusterRequest;
 import io.millrace.protocol.message.DescribeClusterResponse;
@@ -89,8 +88,7 @@ public final class DescribeClusterHandler implements ApiHandler<DescribeClusterR
         .brokerId(broker.id())
         .host(endpoint.host())
         .port(endpoint.port())
-        .unknownTaggedFields(
-            broker.mode() == BrokerMode.NORMAL ? List.of() : broker.mode().toFields())
+        .mode(broker.mode().idUnlessNormal())
         .rack(broker.rack().orElse(null))
         .isFenced(broker.fenced())
         .build();

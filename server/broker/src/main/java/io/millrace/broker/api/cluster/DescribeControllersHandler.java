@@ -1,10 +1,10 @@
 package io.millrace.broker.api.cluster;
 
 import io.millrace.broker.api.AuthorizedOperations;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.RegisteredController;
 import io.millrace.metadata.log.Quorum;

@@ -1,12 +1,10 @@
 package io.millrace.broker.api.cluster;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Disk;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.ApiMessage;
-import io.millrace.protocol.OwnField;
-import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeLogDirsRequest;
@@ -31,8 +29,8 @@ import java.util.stream.Collectors;
 /// Describes the log directories of this broker: the size of each partition, and the space on the
 /// disk. An offline directory has only the error KAFKA_STORAGE_ERROR. A replica that is being moved
 /// is in two directories, and its copy is marked as the future replica. Millrace-specific fields
-/// carry the losses of a log ([OwnField#LOSSES]), the impairment of a directory, and the records
-/// that followers have truncated there.
+/// carry the losses of a log , the impairment of a directory, and the records that followers have
+/// truncated there.
 ///
 /// Versions: 1 is the oldest; 2 has tagged fields; 3 adds a top-level error; 4 the total and usable
 /// bytes (KIP-827); 5 whether a directory is cordoned (KIP-1066).
@@ -86,26 +84,19 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
     // Nothing here may touch a hung disk.
     boolean hangs = directory.state().hangs();
     Disk.Space space = hangs ? new Disk.Space(-1, -1) : disk.space(directory.path());
-    List<RawTaggedField> own = new ArrayList<>();
-    if (version >= FIRST_WITH_TAGS) {
-      // In the order of their tags.
-      List<Path> journals = hangs ? List.of() : directory.quarantinedJournals();
-      if (!journals.isEmpty()) {
-        own.addAll(OwnField.LOSSES.of(new LossReport(List.of(), journals).toText()));
-      }
-      own.addAll(OwnField.IMPAIRMENT.of(directory.state().description()));
-      own.addAll(
-          OwnField.TRUNCATED.of(
-              directory.truncatedRecords().stream()
-                  .map(Path::toString)
-                  .collect(Collectors.joining("\n"))));
-    }
+    boolean withLosses = version >= FIRST_WITH_TAGS && !hangs;
+    List<Path> journals = withLosses ? directory.quarantinedJournals() : List.of();
     return DescribeLogDirsResponse.DescribeLogDirsResult.builder()
         .logDir(directory.path().toString())
-        .topics(topics(directory, isWanted, version >= FIRST_WITH_TAGS && !hangs))
+        .topics(topics(directory, isWanted, withLosses))
         .totalBytes(space.totalBytes())
         .usableBytes(space.usableBytes())
-        .unknownTaggedFields(own)
+        .impairment(directory.state().description())
+        .truncated(
+            directory.truncatedRecords().stream()
+                .map(Path::toString)
+                .collect(Collectors.joining("\n")))
+        .losses(journals.isEmpty() ? "" : new LossReport(List.of(), journals).toText())
         .build();
   }
 
@@ -117,10 +108,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
       if (isWanted.test(log.partition())) {
         byTopic
             .computeIfAbsent(log.partition().topic(), _ -> new ArrayList<>())
-            .add(
-                partition(log)
-                    .unknownTaggedFields(withLosses ? OwnField.LOSSES.of(losses(log)) : List.of())
-                    .build());
+            .add(partition(log).losses(withLosses ? losses(log) : "").build());
       }
     }
     for (PartitionLog copy : directory.futureLogs()) {

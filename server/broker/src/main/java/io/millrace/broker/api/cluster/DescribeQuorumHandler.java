@@ -1,8 +1,8 @@
 package io.millrace.broker.api.cluster;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.ApiMessage;

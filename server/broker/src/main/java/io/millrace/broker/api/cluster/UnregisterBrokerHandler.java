@@ -1,10 +1,10 @@
 package io.millrace.broker.api.cluster;
 
 import io.millrace.broker.api.ControllerReply;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.node.UnregisterBroker;

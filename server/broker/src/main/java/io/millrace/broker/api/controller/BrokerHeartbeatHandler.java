@@ -1,9 +1,9 @@
 package io.millrace.broker.api.controller;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.DiskUse;
@@ -14,7 +14,6 @@ import io.millrace.metadata.controller.node.FailDirectories;
 import io.millrace.metadata.controller.node.IsBeyondLog;
 import io.millrace.metadata.controller.node.ReportDirectories;
 import io.millrace.protocol.ApiMessage;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.BrokerHeartbeatRequest;
 import io.millrace.protocol.message.BrokerHeartbeatResponse;
@@ -77,7 +76,8 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
             request.wantFence(),
             request.wantShutDown());
     if (answer.error() == ErrorCode.NONE) {
-      DiskUse.in(request.unknownTaggedFields())
+      Optional.ofNullable(request.diskUse())
+          .map(DiskUse::of)
           .ifPresent(use -> balancer.report(request.brokerId(), use));
     }
     return BrokerHeartbeatResponse.builder()
@@ -85,7 +85,7 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
         .isCaughtUp(answer.caughtUp())
         .isFenced(answer.fenced())
         .shouldShutDown(answer.shouldShutDown())
-        .unknownTaggedFields(OwnField.SESSION_TIMEOUT_MS.of(sessions.sessionTimeout().toMillis()))
+        .sessionTimeoutMs(sessions.sessionTimeout().toMillis())
         .build();
   }
 
@@ -99,7 +99,7 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
           new ReportDirectories.Report(
               request.brokerId(),
               request.brokerEpoch(),
-              DirectoryStatus.in(request.unknownTaggedFields())));
+              DirectoryStatus.of(request.directoryStates())));
       return failDirectories(request);
     } catch (CommandFailedException e) {
       return e.error();

@@ -1,9 +1,9 @@
 package io.millrace.broker.api.controller;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.FeatureRange;
@@ -11,7 +11,6 @@ import io.millrace.metadata.controller.BrokerSessions;
 import io.millrace.metadata.controller.node.RegisterBroker;
 import io.millrace.metadata.controller.node.StorageProof;
 import io.millrace.protocol.ApiMessage;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.BrokerRegistrationRequest;
@@ -93,7 +92,7 @@ public final class BrokerRegistrationHandler implements ApiHandler<BrokerRegistr
       }
       return BrokerRegistrationResponse.builder()
           .brokerEpoch(answer.brokerEpoch())
-          .unknownTaggedFields(OwnField.WENT_BACK.of(wentBack))
+          .wentBack(wentBack)
           .build();
     } catch (CommandFailedException e) {
       return failed(e.error());
@@ -113,7 +112,7 @@ public final class BrokerRegistrationHandler implements ApiHandler<BrokerRegistr
         Optional.ofNullable(request.rack()),
         request.logDirs(),
         features(request),
-        StorageProof.in(request.unknownTaggedFields(), request.previousBrokerEpoch()));
+        StorageProof.of(request));
   }
 
   private static SortedMap<String, FeatureRange> features(BrokerRegistrationRequest request) {

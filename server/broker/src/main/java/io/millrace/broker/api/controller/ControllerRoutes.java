@@ -1,24 +1,23 @@
 package io.millrace.broker.api.controller;
 
-import io.millrace.broker.access.Authorizer;
 import io.millrace.broker.api.ControllerLink;
-import io.millrace.broker.api.ControllerReply;
-import io.millrace.broker.api.Guard;
+import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.api.LocalController;
-import io.millrace.broker.api.Route;
 import io.millrace.broker.api.access.AccessRoutes;
 import io.millrace.broker.api.cluster.ClusterRoutes;
 import io.millrace.broker.api.setting.ConfigDescriber;
 import io.millrace.broker.api.setting.SettingRoutes;
 import io.millrace.broker.api.topic.TopicRoutes;
-import io.millrace.broker.api.trash.TrashRoutes;
-import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.membership.SupportedFeatures;
-import io.millrace.broker.metadata.MetadataFeed;
-import io.millrace.broker.metadata.MetadataLogFactory;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.settings.BrokerSettings;
+import io.millrace.cluster.membership.SupportedFeatures;
+import io.millrace.cluster.metadata.MetadataFeed;
+import io.millrace.cluster.metadata.MetadataLogFactory;
+import io.millrace.config.BrokerConfig;
 import io.millrace.host.Clock;
+import io.millrace.listeners.StoreChanges;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.route.Guard;
+import io.millrace.listeners.route.Route;
+import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.controller.BrokerSessions;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.balance.Balancer;
@@ -41,17 +40,19 @@ public record ControllerRoutes(
   /// @param quorum the response to DescribeQuorum while this node is the active controller
   public static ControllerRoutes of(
       LocalController local,
+      LatestMetadata latest,
       BrokerSettings settings,
       BrokerConfig config,
+      StoreChanges stores,
       Supplier<Quorum.Description> quorum,
       Balancer balancer) {
     ConfigDescriber describer = new ConfigDescriber(settings);
     return new ControllerRoutes(
         local,
         new TopicRoutes(local, describer, config.topics().autoCreate()),
-        new SettingRoutes(local, describer),
+        new SettingRoutes(local, latest, describer, config, stores),
         new ClusterRoutes(local, SupportedFeatures.ranges(), quorum, balancer),
-        new AccessRoutes(local, Authorizer.isConfigured(config.settings())));
+        new AccessRoutes(local, latest, config));
   }
 
   /// The routes of the controller listener, except [#ofMetadataLog].
@@ -65,9 +66,9 @@ public record ControllerRoutes(
     all.add(forNodes(new AlterPartitionHandler(runtime, clock)));
     all.add(forNodes(new AssignReplicasToDirsHandler(runtime, clock)));
     all.add(forNodes(new AllocateProducerIdsHandler(runtime, clock)));
-    all.add(forNodes(new AlterArchiveHandler(new ControllerReply(runtime, clock))));
+
     all.addAll(topics.atController());
-    all.addAll(TrashRoutes.atController(local));
+
     all.addAll(settings.atController());
     all.addAll(cluster.atController());
     all.addAll(access.atController());
@@ -86,7 +87,7 @@ public record ControllerRoutes(
   /// The routes of a broker for requests that only the controller can handle.
   public List<Route<?>> forwarded(ControllerLink link) {
     List<Route<?>> all = new ArrayList<>(topics.forwarded(link));
-    all.add(TrashRoutes.forwarded(local, link));
+
     all.addAll(settings.forwarded(link));
     all.addAll(cluster.forwarded(link));
     all.addAll(access.forwarded(link));

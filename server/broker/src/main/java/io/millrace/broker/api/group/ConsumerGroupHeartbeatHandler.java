@@ -1,14 +1,14 @@
 package io.millrace.broker.api.group;
 
 import io.millrace.broker.api.CoordinatorReply;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.host.Entropy;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;

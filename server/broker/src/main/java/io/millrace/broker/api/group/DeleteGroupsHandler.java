@@ -1,19 +1,19 @@
 package io.millrace.broker.api.group;
 
 import io.millrace.broker.api.GatheredReply;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
-import io.millrace.broker.shares.StateWorker;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupMachine;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DeleteGroupsRequest;
 import io.millrace.protocol.message.DeleteGroupsResponse;
 import io.millrace.protocol.message.DeleteGroupsResponse.DeletableGroupResult;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +23,11 @@ import java.util.Map;
 /// Versions: 1 is as 0; 2 is the first flexible one; 3 adds error messages.
 public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest> {
   private final Coordinator<GroupMachine> groups;
-  private final StateWorker shares;
+  private final List<GroupDeletionHook> hooks;
 
-  public DeleteGroupsHandler(Coordinator<GroupMachine> groups, StateWorker shares) {
+  public DeleteGroupsHandler(Coordinator<GroupMachine> groups, List<GroupDeletionHook> hooks) {
     this.groups = groups;
-    this.shares = shares;
+    this.hooks = hooks;
   }
 
   @Override
@@ -40,7 +40,10 @@ public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequest
       throws InterruptedException {
     List<String> names = List.copyOf(new LinkedHashSet<>(request.groupsNames()));
     GatheredReply<ErrorCode> gathered = new GatheredReply<>();
-    Map<String, ErrorCode> failures = shares.deleteAll(names);
+    Map<String, ErrorCode> failures = new HashMap<>();
+    for (GroupDeletionHook hook : hooks) {
+      failures.putAll(hook.beforeDeleting(names));
+    }
     for (String name : names) {
       ErrorCode failure = failures.get(name);
       if (failure == null) {

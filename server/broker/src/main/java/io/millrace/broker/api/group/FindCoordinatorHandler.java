@@ -1,13 +1,13 @@
 package io.millrace.broker.api.group;
 
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
-import io.millrace.broker.topics.StateTopics;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.topics.StateTopics;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
 import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
@@ -19,6 +19,7 @@ import io.millrace.protocol.message.FindCoordinatorRequest;
 import io.millrace.protocol.message.FindCoordinatorResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Finds the broker that coordinates a group, a transactional id or a share partition: the leader
@@ -27,18 +28,18 @@ import java.util.Optional;
 /// Versions: 1 adds transactional ids; 3 is the first flexible one; 4 asks for several keys
 /// (KIP-699); 5 adds TRANSACTION_ABORTABLE; 6 adds share partitions (KIP-932).
 public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequest> {
-  static final byte TRANSACTION = 1;
-  static final byte SHARE = 2;
+
   private static final short FIRST_VERSION_WITH_SHARES = 6;
   private static final short FIRST_VERSION_WITH_KEYS = 4;
 
   private final ClusterMetadata metadata;
   private final StateTopics topics;
-  private final List<Coordinator<?>> coordinators;
+  private final Map<CoordinatorType, Coordinator<?>> coordinators;
 
-  /// @param coordinators in the order of the key types: groups, transactions, share partitions
   public FindCoordinatorHandler(
-      ClusterMetadata metadata, StateTopics topics, List<Coordinator<?>> coordinators) {
+      ClusterMetadata metadata,
+      StateTopics topics,
+      Map<CoordinatorType, Coordinator<?>> coordinators) {
     this.metadata = metadata;
     this.topics = topics;
     this.coordinators = coordinators;
@@ -71,19 +72,19 @@ public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorR
     return new Reply.Now(FindCoordinatorResponse.builder().coordinators(found).build());
   }
 
-  private FindCoordinatorResponse.Coordinator find(String key, byte type, RequestContext context)
+  private FindCoordinatorResponse.Coordinator find(String key, byte id, RequestContext context)
       throws InterruptedException {
-    if (type < 0
-        || type > SHARE
-        || (type == SHARE && context.version() < FIRST_VERSION_WITH_SHARES)) {
-      return failed(key, ErrorCode.INVALID_REQUEST, "there are no coordinators of type " + type);
+    CoordinatorType type = CoordinatorType.forId(id).orElse(null);
+    Coordinator<?> coordinator = type == null ? null : coordinators.get(type);
+    if (coordinator == null
+        || (type == CoordinatorType.SHARE && context.version() < FIRST_VERSION_WITH_SHARES)) {
+      return failed(key, ErrorCode.INVALID_REQUEST, "there are no coordinators of type " + id);
     }
-    if (type == SHARE && SharePartitionKey.parse(key).isEmpty()) {
+    if (type == CoordinatorType.SHARE && SharePartitionKey.parse(key).isEmpty()) {
       return failed(
           key, ErrorCode.INVALID_REQUEST, "the key must have the form group:topicId:partition");
     }
-    Coordinator<?> coordinator = coordinators.get(type);
-    if (key.isEmpty() && type == TRANSACTION) {
+    if (key.isEmpty() && type == CoordinatorType.TRANSACTION) {
       return failed(key, ErrorCode.INVALID_REQUEST, "a transactional id must not be empty");
     }
     if (!topics.ensure(coordinator.topic())) {

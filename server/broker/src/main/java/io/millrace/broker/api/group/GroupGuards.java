@@ -1,16 +1,16 @@
 package io.millrace.broker.api.group;
 
-import static io.millrace.broker.access.ResourceType.GROUP;
-import static io.millrace.broker.access.ResourceType.TOPIC;
-import static io.millrace.broker.access.ResourceType.TRANSACTIONAL_ID;
+import static io.millrace.listeners.access.ResourceType.GROUP;
+import static io.millrace.listeners.access.ResourceType.TOPIC;
+import static io.millrace.listeners.access.ResourceType.TRANSACTIONAL_ID;
 
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Permissions;
-import io.millrace.broker.api.Guard;
-import io.millrace.broker.api.Split;
 import io.millrace.broker.api.TopicIds;
-import io.millrace.broker.request.Reply;
 import io.millrace.coordinator.group.offset.OffsetCommits;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.Permissions;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.route.Guard;
+import io.millrace.listeners.route.Split;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse;
@@ -371,8 +371,8 @@ record GroupGuards(TopicIds ids) {
   static Reply findCoordinator(Guard.Call<FindCoordinatorRequest> asked)
       throws IOException, InterruptedException {
     FindCoordinatorRequest request = asked.request();
-    boolean isTransaction = request.keyType() == FindCoordinatorHandler.TRANSACTION;
-    boolean isShare = request.keyType() == FindCoordinatorHandler.SHARE;
+    boolean isTransaction = CoordinatorType.TRANSACTION.hasId(request.keyType());
+    boolean isShare = CoordinatorType.SHARE.hasId(request.keyType());
     ErrorCode error =
         isShare
             ? ErrorCode.CLUSTER_AUTHORIZATION_FAILED

@@ -1,29 +1,30 @@
 package io.millrace.broker.api.group;
 
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.api.Route;
 import io.millrace.broker.api.TopicIds;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.shares.StateWorker;
-import io.millrace.broker.topics.StateTopics;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.topics.StateTopics;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.host.Entropy;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.route.Route;
 import io.millrace.protocol.message.GroupHistoryRequest;
 import io.millrace.protocol.message.HeartbeatRequest;
 import io.millrace.protocol.message.LeaveGroupRequest;
 import io.millrace.protocol.message.SyncGroupRequest;
 import java.util.List;
+import java.util.Map;
 
 /// The APIs of consumer groups and their offsets.
 public final class GroupRoutes {
   private GroupRoutes() {}
 
   /// Returns the route of FindCoordinator.
-  ///
-  /// @param coordinators of groups, transactions and share partitions, in this order
+
   public static Route<?> findCoordinator(
-      ClusterMetadata metadata, StateTopics topics, List<Coordinator<?>> coordinators) {
+      ClusterMetadata metadata,
+      StateTopics topics,
+      Map<CoordinatorType, Coordinator<?>> coordinators) {
     return new Route<>(
         new FindCoordinatorHandler(metadata, topics, coordinators), GroupGuards::findCoordinator);
   }
@@ -32,7 +33,7 @@ public final class GroupRoutes {
       Coordinator<GroupMachine> groups,
       Entropy entropy,
       SeenPartitions partitions,
-      StateWorker shares) {
+      List<GroupDeletionHook> deletions) {
     GroupGuards guards = new GroupGuards(new TopicIds(partitions.metadata()));
     return List.of(
         new Route<>(new JoinGroupHandler(groups, entropy), GroupGuards::join),
@@ -44,7 +45,7 @@ public final class GroupRoutes {
             new GroupHistoryHandler(groups),
             GroupGuards.group(Operation.DESCRIBE, GroupHistoryRequest::groupId)),
         new Route<>(new ListGroupsHandler(groups), GroupGuards::list),
-        new Route<>(new DeleteGroupsHandler(groups, shares), GroupGuards::delete),
+        new Route<>(new DeleteGroupsHandler(groups, deletions), GroupGuards::delete),
         new Route<>(
             new ConsumerGroupHeartbeatHandler(groups, entropy), GroupGuards::consumerHeartbeat),
         new Route<>(new ConsumerGroupDescribeHandler(groups), GroupGuards::describeConsumers),

@@ -1,12 +1,12 @@
 package io.millrace.broker.api.group;
 
 import io.millrace.broker.api.GatheredReply;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupMachine;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;

@@ -1,6 +1,6 @@
 package io.millrace.broker.api.group;
 
-import io.millrace.broker.metadata.ClusterMetadata;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Clock;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;

@@ -1,7 +1,7 @@
 package io.millrace.broker.api.record;
 
-import io.millrace.broker.metrics.Traffic;
 import io.millrace.host.Deadline;
+import io.millrace.listeners.metrics.Traffic;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ProduceRequest;

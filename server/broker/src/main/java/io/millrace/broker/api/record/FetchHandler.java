@@ -1,12 +1,12 @@
 package io.millrace.broker.api.record;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Followers;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
-import io.millrace.broker.request.Usage;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Followers;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
+import io.millrace.listeners.request.Usage;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ApiKey;

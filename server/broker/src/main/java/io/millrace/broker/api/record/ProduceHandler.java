@@ -1,15 +1,15 @@
 package io.millrace.broker.api.record;
 
-import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.replicas.PartitionLocator;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.BatchCheck;
-import io.millrace.broker.request.FlushGroup;
-import io.millrace.broker.request.Notices;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.listeners.metrics.Traffic;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.BatchCheck;
+import io.millrace.listeners.request.FlushGroup;
+import io.millrace.listeners.request.Notices;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.TopicNames;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.RecordData;

@@ -1,8 +1,8 @@
 package io.millrace.broker.api.record;
 
 import io.millrace.broker.replicas.PartitionLocator;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.broker.transactions.CoordinatorVerification;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.TopicNames;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.TopicPartition;

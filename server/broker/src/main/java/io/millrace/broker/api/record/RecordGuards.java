@@ -1,15 +1,16 @@
 package io.millrace.broker.api.record;
 
-import static io.millrace.broker.access.ResourceType.TOPIC;
-import static io.millrace.broker.access.ResourceType.TRANSACTIONAL_ID;
+import static io.millrace.listeners.access.ResourceType.TOPIC;
+import static io.millrace.listeners.access.ResourceType.TRANSACTIONAL_ID;
 
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Permissions;
-import io.millrace.broker.api.Guard;
-import io.millrace.broker.api.Split;
 import io.millrace.broker.api.TopicIds;
-import io.millrace.broker.request.Followers;
-import io.millrace.broker.request.Reply;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.Permissions;
+import io.millrace.listeners.request.Followers;
+import io.millrace.listeners.request.RecordRefusals;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.route.Guard;
+import io.millrace.listeners.route.Split;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DeleteRecordsRequest;
 import io.millrace.protocol.message.DeleteRecordsResponse;

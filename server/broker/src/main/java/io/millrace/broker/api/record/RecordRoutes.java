@@ -1,13 +1,13 @@
 package io.millrace.broker.api.record;
 
-import io.millrace.broker.api.Route;
 import io.millrace.broker.api.TopicIds;
-import io.millrace.broker.config.FetchLimits;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.metrics.Traffic;
 import io.millrace.broker.replicas.PartitionLocator;
-import io.millrace.broker.request.BatchCheck;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.config.FetchLimits;
 import io.millrace.host.Clock;
+import io.millrace.listeners.metrics.Traffic;
+import io.millrace.listeners.request.BatchCheck;
+import io.millrace.listeners.route.Route;
 import io.millrace.replication.FetchSessions;
 import java.util.List;
 

@@ -1,10 +1,11 @@
 package io.millrace.broker.api.setting;
 
 import io.millrace.broker.api.setting.NodeSecurityChecks.Change;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.HandlerDecorator;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.HandlerDecorator;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
+import io.millrace.listeners.route.Route;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.AlterConfigsRequest;
 import io.millrace.protocol.message.AlterConfigsResponse;
@@ -20,21 +21,20 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Runs [NodeSecurityChecks] before the handlers of AlterConfigs and IncrementalAlterConfigs.
-public final class CheckedSettings {
+final class CheckedSettings {
   private static final byte SET = 0;
   private static final byte DELETE = 1;
 
   private CheckedSettings() {}
 
-  /// Wraps these two handlers in the checks. Returns any other handler unchanged.
-  @SuppressWarnings("unchecked") // the requests of a handler are of the class of its API
-  public static ApiHandler<?> over(ApiHandler<?> handler, NodeSecurityChecks checks) {
-    return switch (handler.api()) {
-      case ALTER_CONFIGS -> new Whole((ApiHandler<AlterConfigsRequest>) handler, checks);
-      case INCREMENTAL_ALTER_CONFIGS ->
-          new Incremental((ApiHandler<IncrementalAlterConfigsRequest>) handler, checks);
-      default -> handler;
-    };
+  static Route<AlterConfigsRequest> whole(
+      Route<AlterConfigsRequest> route, NodeSecurityChecks checks) {
+    return route.wrap(handler -> new Whole(handler, checks));
+  }
+
+  static Route<IncrementalAlterConfigsRequest> incremental(
+      Route<IncrementalAlterConfigsRequest> route, NodeSecurityChecks checks) {
+    return route.wrap(handler -> new Incremental(handler, checks));
   }
 
   private static <T> List<T> joined(List<T> one, List<T> other) {

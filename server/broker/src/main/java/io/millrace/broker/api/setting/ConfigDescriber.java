@@ -1,7 +1,7 @@
 package io.millrace.broker.api.setting;
 
 import io.millrace.broker.api.setting.DescribedConfig.Synonym;
-import io.millrace.broker.settings.BrokerSettings;
+import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;

@@ -1,9 +1,9 @@
 package io.millrace.broker.api.setting;
 
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.protocol.ApiMessage;

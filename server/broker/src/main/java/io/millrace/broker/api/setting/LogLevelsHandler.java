@@ -1,9 +1,9 @@
 package io.millrace.broker.api.setting;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
-import io.millrace.broker.settings.LogLevels;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
+import io.millrace.listeners.settings.LogLevels;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.protocol.ApiMessage;

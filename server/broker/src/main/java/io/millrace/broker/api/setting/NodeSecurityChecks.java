@@ -1,8 +1,8 @@
 package io.millrace.broker.api.setting;
 
-import io.millrace.broker.config.BrokerConfig;
-import io.millrace.broker.config.ConfigProviders;
-import io.millrace.broker.listeners.StoreChanges;
+import io.millrace.config.BrokerConfig;
+import io.millrace.config.ConfigProviders;
+import io.millrace.listeners.StoreChanges;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.config.BrokerConfigs;

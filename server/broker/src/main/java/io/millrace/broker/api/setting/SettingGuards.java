@@ -1,11 +1,11 @@
 package io.millrace.broker.api.setting;
 
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Permissions;
-import io.millrace.broker.access.ResourceType;
-import io.millrace.broker.api.Guard;
-import io.millrace.broker.api.Split;
-import io.millrace.broker.request.Reply;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.Permissions;
+import io.millrace.listeners.access.ResourceType;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.route.Guard;
+import io.millrace.listeners.route.Split;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.protocol.message.AlterConfigsRequest;
 import io.millrace.protocol.message.AlterConfigsResponse;

@@ -1,10 +1,10 @@
 package io.millrace.broker.api.streams;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.streams.HeartbeatResult;
 import io.millrace.coordinator.group.streams.topology.StreamsStatus;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.CreateTopicsRequest;

@@ -2,12 +2,12 @@ package io.millrace.broker.api.streams;
 
 import io.millrace.broker.api.AuthorizedOperations;
 import io.millrace.broker.api.GatheredReply;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.group.StreamsCommand;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;

@@ -1,16 +1,16 @@
 package io.millrace.broker.api.streams;
 
-import static io.millrace.broker.access.ResourceType.GROUP;
-import static io.millrace.broker.access.ResourceType.TOPIC;
+import static io.millrace.listeners.access.ResourceType.GROUP;
+import static io.millrace.listeners.access.ResourceType.TOPIC;
 
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Permissions;
-import io.millrace.broker.api.Guard;
-import io.millrace.broker.api.Split;
-import io.millrace.broker.request.Reply;
 import io.millrace.coordinator.group.streams.HeartbeatResult;
 import io.millrace.coordinator.group.streams.topology.Topology;
 import io.millrace.coordinator.group.streams.topology.TopologyChecks;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.Permissions;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.route.Guard;
+import io.millrace.listeners.route.Split;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeResponse;

@@ -1,9 +1,9 @@
 package io.millrace.broker.api.streams;
 
-import io.millrace.broker.api.Route;
-import io.millrace.broker.request.ApiHandler;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.route.Route;
 import io.millrace.protocol.ApiMessage;
 import java.util.List;
 import java.util.function.Supplier;

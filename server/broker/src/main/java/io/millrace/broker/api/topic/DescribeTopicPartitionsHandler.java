@@ -2,15 +2,14 @@ package io.millrace.broker.api.topic;
 
 import io.millrace.broker.api.AuthorizedOperations;
 import io.millrace.broker.api.Leaders;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.TopicNames;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeTopicPartitionsRequest;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Describes the partitions of topics in pages (KIP-966). A page begins with the partition in the
 /// cursor, continues in the order of names and indexes, and ends with a cursor for the next page.
 /// Its size is limited by the client and by `max.request.partition.size.limit`. A leaderless or
-/// under-replicated partition carries the time when it became so ([OwnField#SINCE_MS]).
+/// under-replicated partition carries the time when it became so.
 public final class DescribeTopicPartitionsHandler
     implements ApiHandler<DescribeTopicPartitionsRequest> {
   private final ClusterMetadata metadata;
@@ -155,7 +154,7 @@ public final class DescribeTopicPartitionsHandler
           .eligibleLeaderReplicas(partition.elr())
           .lastKnownElr(partition.lastKnownElr())
           .offlineReplicas(Leaders.offline(image, partition, listener))
-          .unknownTaggedFields(OwnField.SINCE_MS.of(partition.impairedSinceMs()))
+          .sinceMs(partition.impairedSinceMs())
           .build();
     }
 

@@ -1,14 +1,15 @@
 package io.millrace.broker.api.topic;
 
-import static io.millrace.broker.access.ResourceType.TOPIC;
+import static io.millrace.listeners.access.ResourceType.TOPIC;
 
-import io.millrace.broker.access.Operation;
-import io.millrace.broker.access.Permissions;
-import io.millrace.broker.api.Guard;
-import io.millrace.broker.api.Split;
 import io.millrace.broker.api.TopicIds;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.Permissions;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
+import io.millrace.listeners.request.TopicRefusals;
+import io.millrace.listeners.route.Guard;
+import io.millrace.listeners.route.Split;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.CreatePartitionsRequest;
 import io.millrace.protocol.message.CreatePartitionsResponse;

@@ -1,13 +1,13 @@
 package io.millrace.broker.api.transaction;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
-import io.millrace.broker.topics.StateTopics;
+import io.millrace.cluster.topics.StateTopics;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.transaction.TransactionCommand;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.AddOffsetsToTxnRequest;

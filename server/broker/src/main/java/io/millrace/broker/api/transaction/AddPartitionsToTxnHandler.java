@@ -1,16 +1,16 @@
 package io.millrace.broker.api.transaction;
 
 import io.millrace.broker.api.CoordinatorReply;
-import io.millrace.broker.metadata.ClusterMetadata;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.coordinator.Answer;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
 import io.millrace.coordinator.transaction.Outcome;
 import io.millrace.coordinator.transaction.TransactionCommand;
 import io.millrace.coordinator.transaction.TransactionMachine;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicNames;
 import io.millrace.protocol.ApiMessage;

@@ -1,13 +1,13 @@
 package io.millrace.broker.api.transaction;
 
 import io.millrace.broker.api.CoordinatorReply;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
 import io.millrace.coordinator.transaction.TransactionCommand;
 import io.millrace.coordinator.transaction.TransactionMachine;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeTransactionsRequest;

@@ -1,7 +1,6 @@
 package io.millrace.broker.api.transaction;
 
 import io.millrace.broker.api.CoordinatorReply;
-import io.millrace.broker.request.Reply;
 import io.millrace.broker.transactions.ProducerIds;
 import io.millrace.coordinator.Answer;
 import io.millrace.coordinator.Command;
@@ -9,6 +8,7 @@ import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
 import io.millrace.coordinator.transaction.Outcome;
 import io.millrace.coordinator.transaction.TransactionMachine;
+import io.millrace.listeners.request.Reply;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.function.Function;

@@ -1,14 +1,14 @@
 package io.millrace.broker.api.transaction;
 
-import io.millrace.broker.api.Route;
 import io.millrace.broker.api.TopicIds;
 import io.millrace.broker.api.group.SeenPartitions;
-import io.millrace.broker.topics.StateTopics;
 import io.millrace.broker.transactions.ProducerIds;
 import io.millrace.broker.transactions.Transactions;
+import io.millrace.cluster.topics.StateTopics;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.transaction.TransactionMachine;
+import io.millrace.listeners.route.Route;
 import java.util.List;
 
 /// The APIs of producer ids and transactions.

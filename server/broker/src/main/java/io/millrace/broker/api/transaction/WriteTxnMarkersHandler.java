@@ -1,12 +1,11 @@
 package io.millrace.broker.api.transaction;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.transaction.TransactionMarkers;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.ApiMessage;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -57,7 +56,7 @@ public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersR
               marker.producerEpoch(),
               marker.coordinatorEpoch(),
               marker.transactionResult(),
-              OwnField.DECIDED_MS.in(marker.unknownTaggedFields()));
+              marker.decidedMs());
       Iterator<ErrorCode> errors =
           markers.write(partitions, end, marker.transactionVersion()).iterator();
       results.add(

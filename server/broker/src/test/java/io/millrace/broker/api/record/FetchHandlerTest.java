@@ -2,9 +2,9 @@ package io.millrace.broker.api.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.request.Caller;
-import io.millrace.broker.request.Reply;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.listeners.request.Caller;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;

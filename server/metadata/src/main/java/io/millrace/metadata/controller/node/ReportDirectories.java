@@ -56,7 +56,7 @@ public record ReportDirectories(List<Report> reports) implements Command<Outcome
       List<DirectoryStatus> news = report.updates(image);
       if (!news.isEmpty()) {
         Broker broker = image.broker(report.brokerId()).orElseThrow();
-        records.add(broker.change().unknownTaggedFields(DirectoryStatus.toFields(news)).build());
+        records.add(broker.change().directoryStates(DirectoryStatus.toMessages(news)).build());
         if (image.nodes().storageOf(broker.id()).differsInImpairment(news)) {
           concerned.add(broker.id());
         }

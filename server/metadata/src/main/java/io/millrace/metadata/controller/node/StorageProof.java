@@ -3,12 +3,11 @@ package io.millrace.metadata.controller.node;
 import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DirectoryStatus;
-import io.millrace.protocol.OwnField;
-import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
-import java.nio.ByteBuffer;
+import io.millrace.protocol.message.BrokerRegistrationRequest;
+import io.millrace.protocol.message.HeldTopic;
+import io.millrace.protocol.message.RecordedStamp;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,38 +34,25 @@ public record StorageProof(
     return new StorageProof(BrokerStorage.UNKNOWN, previousBrokerEpoch, List.of(), Map.of());
   }
 
-  /// Reads the tagged fields of a registration.
-  public static StorageProof in(List<RawTaggedField> fields, long previousBrokerEpoch) {
-    ByteBuffer bytes = OwnField.HELD_TOPICS.bytesIn(fields);
-    List<Uuid> topics = new ArrayList<>();
-    while (bytes.remaining() >= 2 * Long.BYTES) {
-      topics.add(new Uuid(bytes.getLong(), bytes.getLong()));
-    }
-    ByteBuffer stamps = OwnField.RECORDED_STAMPS.bytesIn(fields);
+  public static StorageProof of(BrokerRegistrationRequest request) {
     Map<Uuid, Long> recorded = new TreeMap<>();
-    while (stamps.remaining() >= 3 * Long.BYTES) {
-      recorded.put(new Uuid(stamps.getLong(), stamps.getLong()), stamps.getLong());
-    }
+    request.recordedStamps().forEach(each -> recorded.put(each.directory(), each.stamp()));
     return new StorageProof(
-        BrokerStorage.in(fields), previousBrokerEpoch, List.copyOf(topics), recorded);
+        BrokerStorage.of(request),
+        request.previousBrokerEpoch(),
+        request.heldTopics().stream().map(HeldTopic::id).toList(),
+        recorded);
   }
 
-  public List<RawTaggedField> toFields() {
-    ByteBuffer bytes = ByteBuffer.allocate(heldTopics.size() * 2 * Long.BYTES);
-    heldTopics.forEach(
-        id -> bytes.putLong(id.mostSignificantBits()).putLong(id.leastSignificantBits()));
-    List<RawTaggedField> fields = new ArrayList<>(storage.toFields());
-    fields.addAll(OwnField.HELD_TOPICS.of(bytes.flip()));
-    ByteBuffer stamps = ByteBuffer.allocate(recordedStamps.size() * 3 * Long.BYTES);
-    recordedStamps.forEach(
-        (id, stamp) ->
-            stamps
-                .putLong(id.mostSignificantBits())
-                .putLong(id.leastSignificantBits())
-                .putLong(stamp));
-    fields.addAll(OwnField.RECORDED_STAMPS.of(stamps.flip()));
-    fields.sort(Comparator.comparingInt(RawTaggedField::tag));
-    return fields;
+  /// Starts building a registration.
+  public BrokerRegistrationRequest.Builder toRequest() {
+    List<RecordedStamp> stamps = new ArrayList<>();
+    recordedStamps.forEach((id, stamp) -> stamps.add(new RecordedStamp(id, stamp)));
+    return storage
+        .toRequest()
+        .previousBrokerEpoch(previousBrokerEpoch)
+        .heldTopics(heldTopics.stream().map(HeldTopic::new).toList())
+        .recordedStamps(stamps);
   }
 
   /// Returns why the broker cannot have written its data under this metadata; empty if it can. The

@@ -7,7 +7,6 @@ import io.millrace.metadata.Partition;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.protocol.BrokerMode;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.Collections;
@@ -86,7 +85,7 @@ public final class Assignments {
                 Comparator.comparing(impairment)
                     .thenComparing(id -> situation.image().mode(id) != BrokerMode.NORMAL))),
         0,
-        isr.size() == brokers.size() ? OwnField.ABSENT : situation.nowMs());
+        isr.size() == brokers.size() ? -1 : situation.nowMs());
   }
 
   private static List<Integer> active(ClusterImage image, List<Integer> brokers) {

@@ -7,9 +7,7 @@ import io.millrace.metadata.Topic;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.protocol.BrokerMode;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.Placement;
-import io.millrace.protocol.RawTaggedField;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -343,15 +341,13 @@ public final class PartitionChange {
 
   private Optional<PartitionChangeRecord> written() {
     boolean changes = !placement.equals(before.placement());
-    List<RawTaggedField> own = new ArrayList<>(OwnField.SINCE_MS.of(situation.nowMs()));
-    if (changes) {
-      own.addAll(placement.toFields());
-    }
+
     PartitionChangeRecord.Builder record =
         PartitionChangeRecord.builder()
             .topicId(topic.id())
             .partitionId(index)
-            .unknownTaggedFields(own);
+            .sinceMs(situation.nowMs())
+            .placement(changes ? placement.bits() : -1);
     // A new leader epoch notifies the fetchers of a removed replica. It also makes the leader
     // forget the position of a replica that has lost records.
     if (leader != before.leader() || !replicas.containsAll(before.replicas()) || !lost.isEmpty()) {

@@ -33,7 +33,7 @@ public record SetBrokerMode(int brokerId, BrokerMode mode) implements Command<Ou
     }
     List<MetadataRecord> records = new ArrayList<>();
     if (broker.mode() != mode) {
-      records.add(broker.change().unknownTaggedFields(mode.toFields()).build());
+      records.add(broker.change().mode(mode.id()).build());
     }
     PartitionChanges changes = new PartitionChanges(situation.after(records));
     switch (mode) {

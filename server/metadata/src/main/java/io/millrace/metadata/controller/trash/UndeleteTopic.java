@@ -10,7 +10,6 @@ import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.controller.partition.ReplicaLimits;
-import io.millrace.protocol.OwnField;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
@@ -173,7 +172,7 @@ public record UndeleteTopic(
         Partition.InSync.of(isr),
         new Partition.Leadership(leader, returnEpoch, false, before.uncleanEpoch()),
         before.partitionEpoch() + 1,
-        isr.size() == before.replicas().size() ? OwnField.ABSENT : nowMs,
+        isr.size() == before.replicas().size() ? -1 : nowMs,
         before.placement());
   }
 }

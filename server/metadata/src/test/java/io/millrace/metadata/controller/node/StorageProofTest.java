@@ -22,15 +22,11 @@ final class StorageProofTest {
   }
 
   private static Optional<String> objection(long recordedHere, long seenRecorded) {
-    RegisterBrokerRecord registration =
-        RegisterBrokerRecord.builder()
-            .brokerId(1)
-            .unknownTaggedFields(stamped(recordedHere).toFields())
-            .build();
+    RegisterBrokerRecord registration = stamped(recordedHere).toRecord().brokerId(1).build();
     ClusterImage grown = ClusterImage.EMPTY.applyAll(1, Collections.nCopies(50, registration));
     StorageProof sent =
         new StorageProof(stamped(20), -1, List.of(), Map.of(DIRECTORY, seenRecorded));
-    return StorageProof.in(sent.toFields(), -1).mismatch(1, grown);
+    return StorageProof.of(sent.toRequest().build()).mismatch(1, grown);
   }
 
   @Test

@@ -1,0 +1,24 @@
+package io.millrace.scenarios.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.fixture.SimulatedSeeds;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Groups in the simulator: see [SimulatedGroupsRun], whose `main` runs any number of seeds.
+@Timeout(300)
+final class SimulatedGroupsTest {
+  private static final int SEEDS = 20 * Integer.getInteger("millrace.rounds", 1);
+
+  @Test
+  @Timeout(SimulatedSeeds.LIMIT_SECONDS)
+  void nothingIsLostWhateverHappensToGroups() throws Exception {
+    SimulatedSeeds.check(SimulatedGroupsRun.class, SEEDS, SimulatedGroupsRun::run);
+  }
+
+  @Test
+  void theSameSeedGivesTheSameRun() {
+    assertThat(SimulatedGroupsRun.run(7)).isEqualTo(SimulatedGroupsRun.run(7));
+  }
+}

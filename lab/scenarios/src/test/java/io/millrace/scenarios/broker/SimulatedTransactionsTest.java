@@ -1,0 +1,46 @@
+package io.millrace.scenarios.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.fixture.SimulatedSeeds;
+import io.millrace.scenarios.workload.ProductPipeline;
+import io.millrace.scenarios.workload.ProductPipeline.Flaw;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Transactions in the simulator: see [SimulatedTransactionsRun], whose `main` runs as many seeds
+/// as one likes.
+@Timeout(300)
+final class SimulatedTransactionsTest {
+  private static final int SEEDS = 10 * Integer.getInteger("millrace.rounds", 1);
+
+  @Test
+  @Timeout(SimulatedSeeds.LIMIT_SECONDS)
+  void everyInputIsProcessedExactlyOnceWhateverHappens() throws Exception {
+    SimulatedSeeds.check(SimulatedTransactionsRun.class, SEEDS, SimulatedTransactionsRun::run);
+  }
+
+  @Test
+  void theSameSeedGivesTheSameRun() {
+    assertThat(SimulatedTransactionsRun.run(7)).isEqualTo(SimulatedTransactionsRun.run(7));
+  }
+
+  /// Shows that the check can find bugs.
+  @ParameterizedTest
+  @EnumSource(value = Flaw.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void theBugsOfApplicationsAreFound(Flaw flaw) {
+    boolean isFound = false;
+    for (long seed = 0; seed < SEEDS && !isFound; seed++) {
+      try {
+        SimulatedTransactionsRun.run(seed, flaw);
+      } catch (AssertionError e) {
+        // Some bugs make the run wait in vain for the end of the input; that does not count as
+        // found.
+        isFound = String.valueOf(e.getMessage()).contains(ProductPipeline.NOT_EXACTLY_ONCE);
+      }
+    }
+    assertThat(isFound).isTrue();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.scenarios.broker;
+
+import org.jspecify.annotations.NullMarked;

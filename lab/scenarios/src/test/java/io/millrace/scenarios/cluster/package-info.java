@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.scenarios.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.scenarios.planted;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.scenarios.protocol;
+
+import org.jspecify.annotations.NullMarked;

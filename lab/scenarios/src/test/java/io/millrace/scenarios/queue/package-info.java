@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.scenarios.queue;
+
+import org.jspecify.annotations.NullMarked;

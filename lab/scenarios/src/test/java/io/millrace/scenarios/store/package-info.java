@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.scenarios.store;
+
+import org.jspecify.annotations.NullMarked;

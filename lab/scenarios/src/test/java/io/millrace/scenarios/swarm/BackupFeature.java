@@ -1,0 +1,247 @@
+package io.millrace.scenarios.swarm;
+
+import io.millrace.metadata.record.ArchiveRecord;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.RestoreClusterRequest;
+import io.millrace.protocol.message.RestoreClusterResponse;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Restores: after the loss of the cluster, which then goes on with the result, and of one topic
+/// into a second cluster.
+final class BackupFeature implements Feature {
+  /// Times are in whole milliseconds, and a decision may be stamped with the next one.
+  private static final long ROUNDING_MS = 2;
+
+  /// The time from the decision to delete a topic to its commit.
+  private static final long DELETION_NANOS = 1_000_000_000;
+
+  private static final Pattern INCOMPLETE_TOPIC =
+      Pattern.compile("Topic '([^']+)' (?:has only|is not)");
+
+  private final World world;
+  private final Dice dice;
+
+  /// The time of the nodes at which the present history began.
+  private long beganMs;
+
+  BackupFeature(World world) {
+    this.world = world;
+    this.dice = world.dice();
+    this.beganMs = world.wallMs();
+  }
+
+  @Override
+  public List<Deed> deeds() {
+    return List.of(
+        new Deed.Command(
+            "set backup.enable",
+            client ->
+                dice.tryPick(world.topics(""))
+                    .ifPresent(
+                        topic ->
+                            TopicsFeature.set(
+                                world,
+                                client,
+                                topic,
+                                "backup.enable",
+                                dice.any("true", "true", "false")))),
+        new Deed.Upheaval("restore all", () -> loseCluster(false, false)),
+        new Deed.Upheaval("restore all", () -> loseCluster(false, false)),
+        new Deed.Upheaval("restore to a time", () -> loseCluster(true, false)),
+        new Deed.Upheaval("restore one topic", () -> loseCluster(false, true)));
+  }
+
+  @Override
+  public void onRewind(Rewind rewind) {
+    beganMs = world.wallMs() + world.site().aheadMs();
+  }
+
+  private boolean loseCluster(boolean hasTime, boolean isOneTopic) {
+    Site old = world.site();
+    if (world.counts().containsKey("damaged file")) {
+      // Only the old cluster can report what it had lost before the backup copied it.
+      if (!old.cluster().node(1).isServing()) {
+        return false;
+      }
+      world.attend();
+    }
+    ArchiveRecord state = old.image().archive().state();
+    long promisedNanos = nanosOf(state.savedMs(), old);
+    List<String> settled =
+        liveAt(promisedNanos).stream()
+            .filter(topic -> !topic.mayBeDeleted)
+            .map(topic -> topic.name)
+            .toList();
+    if (nanosOf(beganMs, old) + 1_000_000_000 > promisedNanos
+        || (isOneTopic && settled.isEmpty())) {
+      return false;
+    }
+    long untilMs =
+        hasTime ? Math.max(beganMs + 1_000, world.wallMs() - dice.between(0, 8_000)) : -1;
+    List<String> topics = isOneTopic ? List.of(dice.pick(settled)) : List.of();
+    world.note(
+        "the cluster is lost; restore %s until %.3f"
+            .formatted(topics, untilMs < 0 ? -1 : world.nanosAt(untilMs) / 1e9));
+    world.ledger().suspend();
+    old.destroy();
+    world.features().forEach(Feature::heal);
+    Site fresh = world.build(Site.Shape.of(dice));
+    world.moveTo(fresh);
+    fresh.keepClocksOf(old);
+    world.start(fresh);
+    RestoreClusterResponse response = restore(fresh, state.id(), topics, untilMs);
+    long wantedMs = untilMs < 0 ? state.savedMs() : Math.min(untilMs, state.savedMs());
+    World.require(
+        response.restoredMs() >= wantedMs
+            || world.counts().containsKey("damaged object")
+            || old.aheadMs() + old.behindMs() > 0,
+        () ->
+            "the status has promised %d ms more than is restored"
+                .formatted(wantedMs - response.restoredMs()));
+    long horizonNanos = nanosOf(response.restoredMs(), old);
+    Set<String> incomplete = takeReports(response);
+    if (topics.isEmpty()) {
+      requireTopics(
+          fresh,
+          horizonNanos,
+          hasTime ? world.nanosAt(untilMs + ROUNDING_MS) : Entry.NEVER,
+          incomplete);
+    }
+    if (hasTime) {
+      world.ledger().excuseSuperseded(horizonNanos);
+    }
+    boolean hasGroups =
+        topics.isEmpty()
+            && response.notes().stream()
+                .noneMatch(note -> note.startsWith("Group") || note.contains("Some groups"));
+    world.rewind(
+        new Rewind(
+            horizonNanos,
+            world.nanosAt(response.restoredMs() + old.behindMs() + ROUNDING_MS),
+            true,
+            hasGroups));
+    return true;
+  }
+
+  /// The simulated time before which everything has happened that a node has seen by `nodeMs`.
+  private long nanosOf(long nodeMs, Site site) {
+    return world.nanosAt(nodeMs - site.aheadMs() - ROUNDING_MS);
+  }
+
+  private List<TopicLedger> liveAt(long nanos) {
+    return world.ledger().topics().stream()
+        .filter(topic -> topic.bornNanos < nanos && topic.deletedNanos > nanos)
+        .toList();
+  }
+
+  /// Restores as `millrace restore` does. The operator names the archive only when asked.
+  private RestoreClusterResponse restore(
+      Site into, Uuid archive, List<String> topics, long untilMs) {
+    RestoreClusterRequest.Builder request =
+        RestoreClusterRequest.builder()
+            .url(StoreFeature.ADDRESS.toString())
+            .topics(topics)
+            .untilMs(untilMs);
+    RestoreClusterResponse response =
+        world.ask(
+            into,
+            "restore",
+            client -> {
+              try {
+                return World.call(
+                    client, operations -> operations.backup().restore(request.build()));
+              } catch (UncheckedIOException e) {
+                if (String.valueOf(e.getMessage()).contains("--archive")) {
+                  world.count("asked for the archive");
+                  request.archiveId(archive);
+                }
+                throw e;
+              }
+            });
+    World.require(
+        response.archiveId().equals(archive),
+        () ->
+            "archive %s is restored without asking, but the cluster had %s"
+                .formatted(response.archiveId(), archive));
+    world.note(
+        "restored up to %.3f %s"
+            .formatted(world.nanosAt(response.restoredMs()) / 1e9, response.notes()));
+    Map<String, String> errors =
+        world.ask(
+            into,
+            "restore the offsets",
+            client ->
+                World.call(client, operations -> operations.backup().commit(response.offsets())));
+    World.require(
+        errors.values().stream().allMatch(String::isEmpty),
+        () -> "offsets cannot be restored: " + errors);
+    return response;
+  }
+
+  /// Excuses what a restore has named. Returns the topics that it has called incomplete.
+  private Set<String> takeReports(RestoreClusterResponse response) {
+    Set<String> incomplete = new TreeSet<>();
+    for (String note : response.notes()) {
+
+      Matcher topic = INCOMPLETE_TOPIC.matcher(note);
+      if (!StoreFeature.takeReport(world, note) && topic.find()) {
+        incomplete.add(topic.group(1));
+        world.ledger().named(topic.group(1)).forEach(TopicLedger::reportAll);
+      }
+    }
+    return incomplete;
+  }
+
+  /// A topic that was deleted later comes back only with a time, and not after a purge.
+  private void requireTopics(
+      Site fresh, long horizonNanos, long untilNanos, Set<String> incomplete) {
+    world.await("the restored topics are known", fresh.cluster()::isWhole);
+    for (TopicLedger topic : liveAt(horizonNanos)) {
+      boolean isDue =
+          !topic.mayBeDeleted
+              || (topic.deletedNanos - DELETION_NANOS > untilNanos
+                  && !topic.mayBePurged
+                  && world.site().behindMs() + world.site().aheadMs() == 0);
+      World.require(
+          !isDue || fresh.image().topic(topic.id).isPresent() || incomplete.contains(topic.name),
+          () -> "topic " + topic + " is not restored, and nothing has reported that");
+    }
+  }
+
+  /// Restores one topic into a second cluster at the same address, as the docs advise.
+  @Override
+  public void audit() {
+    Site site = world.site();
+    boolean keepsHistory =
+        Long.parseLong(Objects.requireNonNull(site.settings().get("backup.history.ms")))
+            > 1_000_000;
+    if (!keepsHistory
+        || world.topics("").isEmpty()
+        || world.counts().containsKey("damaged object")
+        || !dice.percent(15)) {
+      return;
+    }
+    String name = dice.pick(world.topics(""));
+    Site second = world.build(new Site.Shape(1, false));
+    world.note("restore " + name + " into a second cluster");
+    world.start(second);
+    RestoreClusterResponse response =
+        restore(second, site.image().archive().state().id(), List.of(name), -1);
+    if (!response.isPartial()) {
+      var _ =
+          new TopicAudit(world.ledger(), TopicAudit.Contents.of(world, second, name))
+              .check(nanosOf(response.restoredMs(), site));
+    }
+    world.pass(Duration.ofSeconds(2));
+    second.destroy();
+    world.count("restore beside");
+  }
+}

@@ -1,0 +1,168 @@
+package io.millrace.scenarios.swarm;
+
+import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.client.Client;
+import io.millrace.client.internal.access.Machinery;
+import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.DescribeLogDirsResponse;
+import io.millrace.simulator.SimulatedDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Damage to one file of any kind. In a cluster it is always the first node's, so other replicas
+/// have what it loses.
+final class DamageFeature implements Feature {
+  private static final Pattern RANGE = Pattern.compile("(\\d+)(?:-(\\d+))?");
+
+  private final World world;
+  private final Dice dice;
+  private @Nullable Damage damage;
+
+  /// @param undo mends the file, as an operator does who has a copy of it
+  private record Damage(SimulatedCluster.Node node, int deaths, Runnable undo) {}
+
+  DamageFeature(World world) {
+    this.world = world;
+    this.dice = world.dice();
+  }
+
+  @Override
+  public List<Deed> deeds() {
+    return List.of(
+        new Deed.Handwork("damage a file", () -> damage(false)),
+        new Deed.Handwork("crash and damage a file", () -> damage(true)));
+  }
+
+  private void damage(boolean crashes) {
+    SimulatedCluster.Node node = world.site().cluster().node(1);
+    // One fault at a time: a second one could hit the copy of what the first has hit.
+    if (world.counts().containsKey("damaged file") || !node.isServing()) {
+      return;
+    }
+    if (crashes) {
+      node.crash();
+    }
+    SimulatedDisk disk = node.host().disk();
+    disk.setCapacity(1L << 40);
+    SortedMap<String, List<Path>> byKind = new TreeMap<>();
+    for (Path file : disk.files(Path.of("/data"))) {
+      if (!usedPositions(disk.content(file).orElseThrow()).isEmpty()) {
+        byKind
+            .computeIfAbsent(
+                String.valueOf(file.getFileName()).replaceAll("\\d+", ""), _ -> new ArrayList<>())
+            .add(file);
+      }
+    }
+    List<String> kinds = new ArrayList<>(byKind.keySet());
+    // These have the records.
+    byKind.keySet().stream()
+        .filter(kind -> kind.contains("journal") || kind.equals(".log"))
+        .forEach(kind -> kinds.addAll(List.of(kind, kind, kind)));
+    Path file = dice.pick(Objects.requireNonNull(byKind.get(dice.pick(kinds))));
+    int position = dice.pick(usedPositions(disk.content(file).orElseThrow()));
+    world.note(
+        "%sdamage byte %d of %s on %s"
+            .formatted(crashes ? "crash, and " : "", position, file, node.name()));
+    world.count("damaged file");
+    flip(disk, file, position);
+    damage = new Damage(node, node.host().deaths(), () -> flip(disk, file, position));
+  }
+
+  /// Most of a journal is zeros that nothing reads.
+  private static List<Integer> usedPositions(byte[] content) {
+    return IntStream.range(0, content.length).filter(at -> content[at] != 0).boxed().toList();
+  }
+
+  private static void flip(SimulatedDisk disk, Path file, int position) {
+    disk.content(file)
+        .filter(bytes -> position < bytes.length)
+        .ifPresent(
+            bytes -> {
+              bytes[position] ^= 0x14;
+              disk.tamper(file, Optional.of(bytes));
+            });
+  }
+
+  @Override
+  public void attend() {
+    Damage done = damage;
+    // A node that refuses to start has reported the damage.
+    if (done != null && done.node.host().deaths() > done.deaths + 2 && !done.node.isServing()) {
+      world.note("mend the file, because: " + done.node.lastFailure());
+      world.count("refused start");
+      done.undo.run();
+      damage = null;
+    }
+    if (world.counts().containsKey("damaged file")) {
+      for (SimulatedCluster.Node node : world.site().cluster().nodes()) {
+        if (node.isServing()) {
+          world.run("describe the logs", client -> readLosses(client, node));
+        }
+      }
+    }
+  }
+
+  private boolean isTiered(String topic, int partition) {
+    return world
+        .image()
+        .topic(topic)
+        .filter(each -> world.image().archive().of(each.id(), partition).isTiered())
+        .isPresent();
+  }
+
+  /// An undelete may bring a partition back from one replica.
+  private boolean mayBeOnlyCopy(String topic) {
+    return world.counts().containsKey("undeleted")
+        || world.image().topic(topic).filter(each -> each.replicationFactor() == 1).isPresent();
+  }
+
+  /// Takes what `cluster status` lists. With other replicas, a loss is no excuse.
+  private void readLosses(Client client, SimulatedCluster.Node node) {
+    DescribeLogDirsResponse response;
+    try {
+      response =
+          new ClusterOperations(Machinery.of(client))
+              .logDirectories(node.address(), Duration.ofSeconds(2));
+    } catch (IOException e) {
+      return; // The node has failed since. It is asked again before the audit.
+    }
+    for (var topic : response.results().stream().flatMap(each -> each.topics().stream()).toList()) {
+      for (var partition : topic.partitions()) {
+        List<String> lines = partition.losses().lines().toList();
+        String missing = lines.isEmpty() ? "" : lines.getFirst();
+        // The offsets are listed only while they are in the local log, and the file for good.
+        if (lines.size() > 1 && isTiered(topic.name(), partition.partitionIndex())) {
+          missing =
+              "0-"
+                  + world
+                      .image()
+                      .archive()
+                      .of(
+                          world.image().topic(topic.name()).orElseThrow().id(),
+                          partition.partitionIndex())
+                      .end();
+        }
+        for (Matcher range = RANGE.matcher(missing); range.find(); ) {
+          long first = Long.parseLong(range.group(1));
+          long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
+          if (mayBeOnlyCopy(topic.name())) {
+            world.reportLoss(
+                new TopicPartition(topic.name(), partition.partitionIndex()), first, last);
+          }
+        }
+      }
+    }
+  }
+}

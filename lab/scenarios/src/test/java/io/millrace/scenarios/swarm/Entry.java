@@ -1,0 +1,92 @@
+package io.millrace.scenarios.swarm;
+
+import io.millrace.client.record.NewRecord;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.protocol.record.RecordCursor;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A record that a client has sent, and what is known of its fate.
+final class Entry {
+  /// The time of something that has not happened.
+  static final long NEVER = Long.MAX_VALUE;
+
+  /// The most that one offset takes in a log, with the header of its batch.
+  static final int MAX_BYTES = 300;
+
+  private static final String HEADER = "id";
+
+  final int id;
+  final String key;
+  final boolean isTombstone;
+  final long timestampMs;
+
+  /// The records of its transaction, or only itself.
+  final List<Entry> together;
+
+  /// The topic that it was sent to; null until it has left the client.
+  @Nullable TopicLedger topic;
+
+  /// Whether its request had only the name of the topic, which may mean another one by then.
+  boolean isByName;
+
+  int partition;
+  long offset = -1;
+
+  /// When the cluster acknowledged or showed it. From then on it has to be readable.
+  long dueNanos = NEVER;
+
+  /// Whether its transaction is known to be aborted.
+  boolean isAborted;
+
+  /// Whether its absence is explained for good.
+  boolean isExcused;
+
+  /// Whether it belongs to a history that was given up with the disks, so that its offset is free.
+  boolean isAbandoned;
+
+  Entry(int id, String key, boolean isTombstone, long timestampMs, List<Entry> together) {
+    this.id = id;
+    this.key = key;
+    this.isTombstone = isTombstone;
+    this.timestampMs = timestampMs;
+    this.together = together;
+  }
+
+  @Nullable String value() {
+    return isTombstone ? null : "%-100d".formatted(id);
+  }
+
+  NewRecord<String, String> toRecord() {
+    return NewRecord.<String, String>of(key, value())
+        .withHeader(HEADER, Integer.toString(id))
+        .withTime(Instant.ofEpochMilli(timestampMs));
+  }
+
+  static int idOf(StoredRecord<?, ?> record) {
+    return Integer.parseInt(Objects.requireNonNull(record.header(HEADER)));
+  }
+
+  /// The id is in the first header.
+  static int idOf(RecordCursor record) {
+    World.require(record.nextHeader(), () -> "a record has no id");
+    return Integer.parseInt(StandardCharsets.UTF_8.decode(record.headerValue()).toString());
+  }
+
+  @Override
+  public String toString() {
+    return "%s %d (%s-%d@%d, key %s%s%s)"
+        .formatted(
+            isTombstone ? "tombstone" : "record",
+            id,
+            topic,
+            partition,
+            offset,
+            key,
+            together.size() > 1 ? ", in a transaction of " + together.size() : "",
+            dueNanos == NEVER ? "" : ", due since %.3f".formatted(dueNanos / 1e9));
+  }
+}

@@ -1,0 +1,186 @@
+package io.millrace.scenarios.swarm;
+
+import io.millrace.broker.fixture.ClientWire.Tap;
+import io.millrace.broker.fixture.ProductClients;
+import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.client.Client;
+import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import io.millrace.host.Net;
+import io.millrace.host.Net.Endpoint;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.SharedSettings;
+import io.millrace.metadata.config.BrokerConfigs;
+import io.millrace.metadata.config.Config;
+import io.millrace.metadata.config.TopicConfigs;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
+import java.io.IOException;
+import java.net.NoRouteToHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/// A cluster on machines of its own, with its faults and clocks.
+final class Site {
+  private static final List<Path> ONE_DISK = List.of(Path.of("/data"));
+  private static final List<Path> TWO_DISKS =
+      List.of(Path.of("/data/first"), Path.of("/data/second"));
+
+  private final Simulation simulation;
+  private final SimulatedCluster cluster;
+  private final ProductClients clients;
+  private final Shape shape;
+  private final SortedMap<String, String> settings;
+
+  /// Each version of `server.properties` that a node may be running with.
+  private final List<Config> files = new ArrayList<>();
+
+  private long aheadMs;
+  private long behindMs;
+
+  /// The machines of a cluster.
+  record Shape(int nodes, boolean hasTwoDisks) {
+    static Shape of(Dice dice) {
+      return new Shape(dice.pick(List.of(1, 1, 1, 1, 3, 3, 4)), dice.percent(20));
+    }
+
+    int replicas() {
+      return Math.min(nodes, 3);
+    }
+  }
+
+  /// @param name the prefix of its host names
+  Site(Simulation simulation, String name, Shape shape, Map<String, String> settings) {
+    this.simulation = simulation;
+    this.shape = shape;
+    this.settings = new TreeMap<>(settings);
+    this.cluster =
+        new SimulatedCluster(
+            simulation,
+            name,
+            shape.nodes,
+            shape.nodes == 1 ? 0 : 3,
+            shape.hasTwoDisks ? TWO_DISKS : ONE_DISK,
+            settings,
+            new SimulatedCluster.Seams() {
+              @Override
+              public Host host(Host host, Supplier<ClusterImage> image) {
+                return host.with(new OwnNetwork(host.net(), name));
+              }
+            });
+    this.clients = new ProductClients(cluster.addresses());
+    files.add(BrokerConfigs.read(settings));
+  }
+
+  /// The metadata of a copied cluster have the addresses of the original.
+  private record OwnNetwork(Net net, String prefix) implements Net {
+    @Override
+    public Listener listen(Endpoint endpoint) throws IOException {
+      return net.listen(endpoint);
+    }
+
+    @Override
+    public Connection connect(Endpoint endpoint, Deadline deadline) throws IOException {
+      if (!endpoint.host().startsWith(prefix)) {
+        throw new NoRouteToHostException(endpoint + " is in another network");
+      }
+      return net.connect(endpoint, deadline);
+    }
+  }
+
+  SimulatedCluster cluster() {
+    return cluster;
+  }
+
+  Shape shape() {
+    return shape;
+  }
+
+  ClusterImage image() {
+    return cluster.image();
+  }
+
+  SortedMap<String, String> settings() {
+    return settings;
+  }
+
+  Client connect(SimulatedHost host, Tap... taps) {
+    return clients.connectToExisting(host, taps);
+  }
+
+  /// Changes `server.properties`. Each node reads that at its next start.
+  void editFiles(String name, String value) {
+    settings.put(name, value);
+    cluster.set(name, value);
+    files.add(BrokerConfigs.read(settings));
+  }
+
+  /// Notes that all nodes have restarted.
+  void forgetOldFiles() {
+    files.subList(0, files.size() - 1).clear();
+  }
+
+  /// The settings that a topic may have on any node.
+  List<Config> configs(ClusterImage image, String topic) {
+    return files.stream()
+        .map(
+            file ->
+                TopicConfigs.effective(
+                    SharedSettings.ofAllBrokers(file, image),
+                    image.config(ConfigResource.topic(topic))))
+        .toList();
+  }
+
+  /// Cuts the power of all nodes.
+  void destroy() {
+    cluster.nodes().stream()
+        .filter(node -> node.host().isUp())
+        .forEach(SimulatedCluster.Node::crash);
+  }
+
+  /// How far any node's clock has been ahead of those of the clients.
+  long aheadMs() {
+    watchClocks();
+    return aheadMs;
+  }
+
+  long behindMs() {
+    watchClocks();
+    return behindMs;
+  }
+
+  /// Takes over what is known of the clocks of the cluster that this one replaces.
+  void keepClocksOf(Site old) {
+    aheadMs = old.aheadMs();
+    behindMs = old.behindMs();
+    alignClocks();
+  }
+
+  void watchClocks() {
+    for (SimulatedCluster.Node node : cluster.nodes()) {
+      aheadMs = Math.max(aheadMs, skewMs(node));
+      behindMs = Math.max(behindMs, -skewMs(node));
+    }
+  }
+
+  /// Advances all nodes to the latest time that any has seen. A run is too short to wait for it.
+  void alignClocks() {
+    long wanted = aheadMs();
+    for (SimulatedCluster.Node node : cluster.nodes()) {
+      if (skewMs(node) != wanted) {
+        node.host().jumpWallClock(Duration.ofMillis(wanted - skewMs(node)));
+      }
+    }
+  }
+
+  private long skewMs(SimulatedCluster.Node node) {
+    return node.host().clock().wallMs() - simulation.host(World.AUDITOR).clock().wallMs();
+  }
+}

@@ -1,0 +1,15 @@
+package io.millrace.scenarios.swarm;
+
+import io.millrace.broker.fixture.SimulatedSeeds;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class SwarmTest {
+  private static final int SEEDS = 20;
+
+  @Test
+  @Timeout(SimulatedSeeds.LIMIT_SECONDS)
+  void allFeaturesAreRightTogether() throws Exception {
+    SimulatedSeeds.check(SwarmRun.class, SEEDS, SwarmRun::run);
+  }
+}

@@ -1,0 +1,196 @@
+package io.millrace.scenarios.swarm;
+
+import io.millrace.client.Client;
+import io.millrace.client.admin.DeletedTopic;
+import io.millrace.client.admin.SettingsOf;
+import io.millrace.client.cluster.TopicView;
+import io.millrace.client.error.ClientException;
+import io.millrace.protocol.TopicPartition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/// An operator's work with topics and their settings.
+final class TopicsFeature implements Feature {
+
+  private final World world;
+  private final Dice dice;
+  private int renames;
+
+  TopicsFeature(World world) {
+    this.world = world;
+    this.dice = world.dice();
+  }
+
+  @Override
+  public void configure(Map<String, String> broker) {
+    if (dice.percent(15)) {
+      broker.put("deleted.topic.retention.ms", "0");
+    }
+  }
+
+  @Override
+  public List<Deed> deeds() {
+    return List.of(
+        onTopic(
+            "set cleanup.policy",
+            (client, topic) -> set(world, client, topic, "cleanup.policy", policy())),
+        onTopic(
+            "set retention.ms",
+            (client, topic) -> set(world, client, topic, "retention.ms", retentionMs())),
+        onTopic(
+            "set retention.bytes",
+            (client, topic) ->
+                set(world, client, topic, "retention.bytes", dice.any("-1", "-1", "20000"))),
+        onTopic("trim", this::trim),
+        onTopic("delete", this::delete),
+        onTopic("add partitions", this::grow),
+        new Deed.Command("undelete", this::undelete),
+        new Deed.Command(
+            "create again",
+            client -> world.create(client, dice.any("plain0", "plain1", "keyed0"), dice)),
+        new Deed.Command(
+            "set the default policy", client -> setDefault(client, "log.cleanup.policy", policy())),
+        new Deed.Command(
+            "set the default retention",
+            client -> setDefault(client, "log.retention.ms", retentionMs())),
+        new Deed.Handwork("edit server.properties", this::editFiles));
+  }
+
+  private Deed onTopic(String name, BiConsumer<Client, String> action) {
+    return new Deed.Command(
+        name,
+        client -> dice.tryPick(world.topics("")).ifPresent(topic -> action.accept(client, topic)));
+  }
+
+  private String policy() {
+    return dice.any("delete", "delete", "compact", "compact,delete");
+  }
+
+  private String retentionMs() {
+    return dice.percent(25)
+        ? dice.any("-1", "3000")
+        : Long.toString(Duration.ofDays(dice.pick(List.of(7, 5, 3, 3, 1))).toMillis());
+  }
+
+  /// Changes settings of a topic, given as names and values.
+  static void set(World world, Client client, String topic, String... changes) {
+    Map<String, Optional<String>> values = new TreeMap<>();
+    for (int i = 0; i < changes.length; i += 2) {
+      values.put(changes[i], Optional.of(changes[i + 1]));
+    }
+    world.note("set " + topic + " " + List.of(changes));
+    client.admin().settings().change(SettingsOf.TOPIC, topic, values);
+  }
+
+  private void setDefault(Client client, String name, String value) {
+    world.note("set for all brokers " + name + "=" + value);
+    client.admin().settings().change(SettingsOf.BROKER, "", Map.of(name, Optional.of(value)));
+  }
+
+  private void editFiles() {
+    String policy = policy();
+    world.note("server.properties has log.cleanup.policy=" + policy);
+    world.site().editFiles("log.cleanup.policy", policy);
+    world.ledger().applySettings(world.site());
+  }
+
+  private void trim(Client client, String name) {
+    TopicView view = client.describe(name);
+    TopicPartition partition = view.named(dice.between(0, view.partitions().size() - 1));
+    List<Long> offsets =
+        world.ledger().topic(view.id()).partition(partition.partition()).holders.keySet().stream()
+            .sorted()
+            .toList();
+    dice.tryPick(offsets).ifPresent(offset -> trim(world, client, partition, offset));
+  }
+
+  /// Deletes the records before an offset.
+  static void trim(World world, Client client, TopicPartition partition, long offset) {
+    List<TopicLedger> candidates = world.ledger().named(partition.topic());
+    for (TopicLedger topic : candidates) {
+      TopicLedger.PartitionLedger ledger = topic.partition(partition.partition());
+      ledger.floor = Math.max(ledger.floor, offset);
+    }
+    world.note("trim " + partition + " before " + offset);
+    client.admin().topics().trim(Map.of(partition, offset));
+    // A broker that is behind may have trimmed a deleted topic of that name.
+    if (candidates.size() == 1 && !candidates.getFirst().mayBeDeleted) {
+      candidates
+          .getFirst()
+          .partition(partition.partition())
+          .trims
+          .add(new TopicLedger.Trim(offset, world.nanos()));
+    }
+  }
+
+  private void delete(Client client, String name) {
+    boolean purges = dice.percent(20);
+    for (TopicLedger topic : world.ledger().named(name)) {
+      topic.mayBeDeleted = true;
+      topic.mayBePurged |= purges;
+    }
+    world.note((purges ? "purge " : "delete ") + name);
+    if (purges) {
+      client.admin().topics().purge(name);
+    } else {
+      client.admin().topics().delete(name);
+    }
+  }
+
+  private void grow(Client client, String name) {
+    int partitions = client.describe(name).partitions().size() + 1;
+    // Keys would move to other partitions, which is harmless but costs time.
+    if (partitions <= 3) {
+      world.note("grow " + name + " to " + partitions);
+      client.admin().topics().grow(name, partitions);
+    }
+  }
+
+  private void undelete(Client client) {
+    dice.tryPick(client.admin().topics().listDeleted()).ifPresent(topic -> undelete(client, topic));
+  }
+
+  private void undelete(Client client, DeletedTopic topic) {
+    if (TopicKind.of(topic.name()).isPresent()) {
+      boolean isFree = world.image().topic(topic.name()).isEmpty();
+      String name = isFree ? topic.name() : topic.name() + "-" + ++renames;
+      world.note("undelete " + topic.name() + " as " + name);
+      client.admin().topics().undelete(topic, name);
+      world.count("undeleted");
+    }
+  }
+
+  /// Also brings most deleted topics back, so that their records are checked.
+  @Override
+  public void setUp() {
+    if (world.counts().containsKey("audit") && dice.percent(25)) {
+      // As if some days had passed.
+      world.run(
+          "set the default retention",
+          client -> setDefault(client, "log.retention.ms", retentionMs()));
+    }
+    if (!world.image().topics().trash().topics().isEmpty() && dice.percent(70)) {
+      world.run(
+          "undelete",
+          client ->
+              client
+                  .admin()
+                  .topics()
+                  .listDeleted()
+                  .forEach(topic -> undeleteIfWhole(client, topic)));
+    }
+  }
+
+  /// The docs allow a refusal after damage, and after all replicas have moved away.
+  private void undeleteIfWhole(Client client, DeletedTopic topic) {
+    try {
+      undelete(client, topic);
+    } catch (ClientException.Refused e) {
+      world.note("refused: " + e.getMessage());
+    }
+  }
+}

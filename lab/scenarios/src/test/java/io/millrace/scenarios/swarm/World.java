@@ -1,0 +1,324 @@
+package io.millrace.scenarios.swarm;
+
+import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.broker.fixture.SimulatedLog;
+import io.millrace.client.Client;
+import io.millrace.client.admin.NewTopic;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
+import io.millrace.host.Tasks;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/// What the features of a run share: the present cluster, the oracle, and the passing of time. Its
+/// methods that wait are called between the steps of the simulation.
+final class World {
+  static final String AUDITOR = "auditor";
+
+  /// A healthy cluster does anything within this time.
+  static final Duration LIMIT = Duration.ofMinutes(2);
+
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  private final Simulation simulation;
+  private final Dice dice;
+  private final Ledger ledger;
+  private final List<Feature> features = new ArrayList<>();
+  private final List<String> diary = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final SortedMap<String, Integer> counts = new TreeMap<>();
+  private final Set<String> lossReports = new TreeSet<>();
+  private @Nullable Site site;
+  private int sites;
+  private boolean isAttending;
+
+  World(Simulation simulation) {
+    this.simulation = simulation;
+    this.dice = new Dice(simulation.seed() * 7919 + 21);
+    this.ledger = new Ledger(simulation::nanos);
+  }
+
+  Simulation simulation() {
+    return simulation;
+  }
+
+  /// New dice for a feature.
+  Dice dice() {
+    return dice.split();
+  }
+
+  Ledger ledger() {
+    return ledger;
+  }
+
+  List<Feature> features() {
+    return features;
+  }
+
+  Site site() {
+    return Objects.requireNonNull(site);
+  }
+
+  ClusterImage image() {
+    return site().image();
+  }
+
+  long nanos() {
+    return simulation.nanos();
+  }
+
+  /// The time of the clients' clocks.
+  long wallMs() {
+    return simulation.host(AUDITOR).clock().wallMs();
+  }
+
+  /// The simulated time at which the clients' clocks showed `wallMs`.
+  long nanosAt(long wallMs) {
+    return Math.max(0, wallMs - wallMs() + nanos() / 1_000_000) * 1_000_000;
+  }
+
+  /// Returns a new cluster with the settings of all features. It is not started yet.
+  Site build(Site.Shape shape) {
+    Map<String, String> settings = BrokerDefaults.of(shape);
+    features.forEach(each -> each.configure(settings));
+    return build(shape, settings);
+  }
+
+  Site build(Site.Shape shape, Map<String, String> settings) {
+    String name = "site" + ++sites + "-";
+    note(name + " is " + shape);
+    return new Site(simulation, name, shape, settings);
+  }
+
+  /// Starts a new cluster, and waits until it serves.
+  void start(Site fresh) {
+    fresh.cluster().nodes().forEach(SimulatedCluster.Node::start);
+    await("the new cluster serves", fresh.cluster()::isWhole);
+  }
+
+  /// Makes a cluster the one that all features work with.
+  void moveTo(Site next) {
+    site = next;
+  }
+
+  /// Continues from an earlier state, which the present cluster has now.
+  void rewind(Rewind rewind) {
+    ledger.rewind(rewind, site());
+    features.forEach(each -> each.onRewind(rewind));
+  }
+
+  /// The names of the topics that the ledger follows and that begin with `prefix`.
+  List<String> topics(String prefix) {
+    return image().topics().names().stream()
+        .filter(name -> name.startsWith(prefix) && TopicKind.of(name).isPresent())
+        .toList();
+  }
+
+  /// Creates a topic with the settings of its kind and of all features.
+  void create(Client client, String topic, Dice choices) {
+    Map<String, String> settings = TopicKind.of(topic).orElseThrow().settings(choices);
+    features.forEach(each -> each.configureTopic(topic, settings));
+    note("create " + topic + " " + settings);
+    try {
+      client
+          .admin()
+          .topics()
+          .create(new NewTopic(topic, choices.between(1, 2), site().shape().replicas(), settings));
+    } catch (ClientException.Refused e) {
+      // The cluster's default may be a policy that the features' settings do not allow.
+      if (e.code() == ErrorCode.INVALID_CONFIG) {
+        settings.put("cleanup.policy", "delete");
+        client.admin().topics().create(new NewTopic(topic, 1, site().shape().replicas(), settings));
+      } else if (e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
+        throw e;
+      }
+    }
+  }
+
+  /// Creates a topic unless it exists.
+  void ensure(String topic, Dice choices) {
+    if (image().topic(topic).isEmpty()) {
+      run("create " + topic, client -> create(client, topic, choices));
+    }
+  }
+
+  /// Lets time pass.
+  void pass(Duration duration) {
+    long end = nanos() + duration.toNanos();
+    SimulatedHost timer = simulation.host("timer");
+    timer.tasks().start("time", () -> timer.clock().sleep(duration));
+    watchUntil(() -> nanos() >= end);
+  }
+
+  private void watchUntil(BooleanSupplier done) {
+    simulation.runUntil(
+        () -> {
+          if (site != null) {
+            ledger.watch(site);
+          }
+          return done.getAsBoolean();
+        });
+  }
+
+  /// Waits for something that a healthy cluster has to do. Meanwhile the operator follows its
+  /// advice.
+  void await(String what, BooleanSupplier done) {
+    long end = nanos() + LIMIT.toNanos();
+    for (int round = 1; !done.getAsBoolean(); round++) {
+      require(
+          nanos() < end,
+          () ->
+              "liveness: it takes more than %s until %s".formatted(LIMIT, what)
+                  + (site == null ? "" : site.cluster().describe()));
+      pass(POLL);
+      if (round % 30 == 0) {
+        attend();
+      }
+    }
+  }
+
+  void attend() {
+    if (!isAttending && site != null) {
+      isAttending = true;
+      features.forEach(Feature::attend);
+      isAttending = false;
+    }
+  }
+
+  /// Asks the present cluster, again and again while the client fails.
+  <T> T ask(String what, Function<Client, T> question) {
+    return ask(site(), what, question);
+  }
+
+  <T> T ask(Site asked, String what, Function<Client, T> question) {
+    SimulatedHost host = simulation.host(AUDITOR);
+    List<T> answer = new ArrayList<>();
+    List<RuntimeException> failures = new ArrayList<>();
+    Tasks.Task task =
+        host.tasks()
+            .start(
+                what,
+                () -> {
+                  while (answer.isEmpty()) {
+                    try (Client client = asked.connect(host, ledger.tap())) {
+                      answer.add(question.apply(client));
+                    } catch (ClientException | UncheckedIOException e) {
+                      failures.add(e);
+                      host.clock().sleep(POLL);
+                    }
+                  }
+                });
+    // Most answers take a few milliseconds.
+    long soon = nanos() + POLL.toNanos();
+    watchUntil(() -> task.isDone() || nanos() > soon);
+    try {
+      await("the cluster answers: " + what, task::isDone);
+    } catch (AssertionError e) {
+      throw failures.isEmpty()
+          ? e
+          : new AssertionError(failures.getLast() + "; " + e.getMessage(), e);
+    }
+    return answer.getFirst();
+  }
+
+  void run(String what, Consumer<Client> action) {
+    ask(
+        what,
+        client -> {
+          action.accept(client);
+          return true;
+        });
+  }
+
+  /// A call of the client's operations for commands.
+  interface Operation<T> {
+    T call(ClusterOperations operations) throws IOException;
+  }
+
+  static <T> T call(Client client, Operation<T> operation) {
+    try {
+      return operation.call(new ClusterOperations(Machinery.of(client)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Notes that the product has told the operator of lost records.
+  void reportLoss(TopicPartition partition, long first, long last) {
+    if (lossReports.add("%s %d-%d".formatted(partition, first, last))) {
+      note("reported as lost: %s, offsets %d to %d".formatted(partition, first, last));
+      count("reported loss");
+    }
+    ledger
+        .named(partition.topic())
+        .forEach(topic -> topic.partition(partition.partition()).report(first, last));
+  }
+
+  /// Whether the product has reported lost records in a topic, such as that of a coordinator.
+  boolean hasReportedLoss(String topic) {
+    return lossReports.stream().anyMatch(report -> report.startsWith(topic + "-"));
+  }
+
+  /// Adds a line to the account of the run, which a failure prints.
+  void note(String text) {
+    String line = "%8.3f %s".formatted(nanos() / 1e9, text);
+    diary.add(line);
+    if (SimulatedLog.IS_PRINTED) {
+      System.out.println(line);
+    }
+  }
+
+  List<String> diary() {
+    return diary;
+  }
+
+  /// Counts something that the runs have to exercise.
+  void count(String activity) {
+    counts.merge(activity, 1, Integer::sum);
+  }
+
+  SortedMap<String, Integer> counts() {
+    return counts;
+  }
+
+  void onLogLine(Level level, String message, @Nullable Throwable cause) {
+    if (level != Level.INFO) {
+      warnings.add(message);
+    }
+    if (SimulatedLog.IS_PRINTED) {
+      System.out.printf("%8.3f   %s%n", nanos() / 1e9, SimulatedLog.format(level, message, cause));
+    }
+  }
+
+  /// The warnings and errors that nodes have logged.
+  List<String> warnings() {
+    return warnings;
+  }
+
+  static void require(boolean holds, Supplier<String> failure) {
+    if (!holds) {
+      throw new AssertionError(failure.get());
+    }
+  }
+}

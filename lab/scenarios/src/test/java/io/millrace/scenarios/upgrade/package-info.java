@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.scenarios.upgrade;
+
+import org.jspecify.annotations.NullMarked;

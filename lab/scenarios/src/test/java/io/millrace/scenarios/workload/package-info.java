@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.scenarios.workload;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package io.millrace.broker;
+
+import io.millrace.broker.replicas.PartitionLocator;
+import io.millrace.cluster.Node;
+import io.millrace.cluster.membership.BrokerLifecycle;
+import io.millrace.cluster.peer.BrokerPeers;
+import io.millrace.replication.Partitions;
+import java.io.IOException;
+
+/// What the replicas and the coordinators of a broker are built on.
+///
+/// @param self the registration of this broker
+/// @param peers the shared connections to other brokers
+/// @param newPeers opens connections that nothing else uses
+record BrokerBase(
+    Node node,
+    ControllerPart controller,
+    BrokerLifecycle self,
+    Partitions partitions,
+    BrokerPeers peers,
+    PeerFactory newPeers,
+    Hooks hooks) {
+  interface PeerFactory {
+    BrokerPeers open() throws IOException;
+  }
+
+  PartitionLocator locator() {
+    return new PartitionLocator(partitions, controller.metadata());
+  }
+}

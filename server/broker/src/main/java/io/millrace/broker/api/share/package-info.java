@@ -1,6 +1,0 @@
-/// The APIs of share groups (KIP-932): membership, offsets, fetching, acknowledging, and their
-/// stored state.
-@NullMarked
-package io.millrace.broker.api.share;
-
-import org.jspecify.annotations.NullMarked;

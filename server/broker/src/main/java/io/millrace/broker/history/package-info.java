@@ -1,5 +1,0 @@
-/// The recent values of some metrics, for the charts of the console.
-@NullMarked
-package io.millrace.broker.history;
-
-import org.jspecify.annotations.NullMarked;

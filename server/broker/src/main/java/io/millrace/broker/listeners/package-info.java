@@ -1,5 +1,0 @@
-/// The listening sockets of a node, and the TLS that they and its outgoing connections use.
-@NullMarked
-package io.millrace.broker.listeners;
-
-import org.jspecify.annotations.NullMarked;

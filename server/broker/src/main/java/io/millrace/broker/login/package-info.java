@@ -1,5 +1,0 @@
-/// Authentication of clients, by SASL or by certificate (mTLS). Other clients are anonymous.
-@NullMarked
-package io.millrace.broker.login;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// The membership of a node in its cluster: the id of the cluster, supported features, registration
-/// and heartbeats.
-@NullMarked
-package io.millrace.broker.membership;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Requests to other nodes: to brokers by their ids, and to the active controller.
-@NullMarked
-package io.millrace.broker.peer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Client quotas: measures usage, and throttles clients that exceed their quota.
-@NullMarked
-package io.millrace.broker.quota;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The schema registry in a broker: its topic, its API, and the validation of records.
-@NullMarked
-package io.millrace.broker.schemas;
-
-import org.jspecify.annotations.NullMarked;

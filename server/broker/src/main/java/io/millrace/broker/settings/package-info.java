@@ -1,5 +1,0 @@
-/// The effective settings of this node: the static ones, and the dynamic ones in the metadata.
-@NullMarked
-package io.millrace.broker.settings;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// Connects share groups to the cluster: the calls to share coordinators, their upkeep, dead-letter
-/// topics, and metrics.
-@NullMarked
-package io.millrace.broker.shares;
-
-import org.jspecify.annotations.NullMarked;

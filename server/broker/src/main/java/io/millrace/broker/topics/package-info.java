@@ -1,5 +1,0 @@
-/// Topics that a broker creates itself: on first use by a client, or for the state of coordinators.
-@NullMarked
-package io.millrace.broker.topics;
-
-import org.jspecify.annotations.NullMarked;

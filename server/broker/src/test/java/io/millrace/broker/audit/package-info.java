@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.broker.audit;
-
-import org.jspecify.annotations.NullMarked;

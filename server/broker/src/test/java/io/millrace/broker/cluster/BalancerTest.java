@@ -1,0 +1,225 @@
+package io.millrace.broker.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.fixture.ClusterAdmin;
+import io.millrace.broker.fixture.GrowingCluster;
+import io.millrace.broker.fixture.SimulatedCluster.Node;
+import io.millrace.cluster.membership.InSyncCheck;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Partition;
+import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.Placement;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.DescribeBalanceResponse;
+import io.millrace.simulator.SimulatedHost;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// The balancer and the broker modes in a simulated cluster.
+final class BalancerTest {
+  private static final int SEEDS = 3 * Integer.getInteger("millrace.rounds", 1);
+  private static final Duration A_WHILE = Duration.ofSeconds(15);
+  private static final TopicPartition FIRST = new TopicPartition("a", 0);
+
+  private static GrowingCluster with(String... setting) {
+    return new GrowingCluster(1, setting.length == 0 ? Map.of() : Map.of(setting[0], setting[1]));
+  }
+
+  @Test
+  void threeBrokersBecomeFiveAndThenFourUnderKills() {
+    for (long seed = 0; seed < SEEDS; seed++) {
+      try (GrowingCluster test =
+          new GrowingCluster(seed, Map.of("balancer.throttled.rate", "4000"))) {
+        growAndShrink(test, new SplittableRandom(seed));
+      } catch (AssertionError e) {
+        throw new AssertionError("seed " + seed, e);
+      }
+    }
+  }
+
+  private static void growAndShrink(GrowingCluster test, SplittableRandom random) {
+    test.startLoad();
+    test.simulation.runFor(Duration.ofSeconds(3));
+    test.start(4, 5);
+    killDuringMoves(test, random);
+    test.await(() -> test.isEvenOn(1, 2, 3, 4, 5));
+
+    test.order(operations -> operations.setMode(4, BrokerMode.DRAINING));
+    killDuringMoves(test, random);
+    test.await(() -> test.isEvenOn(1, 2, 3, 5));
+
+    test.check();
+  }
+
+  private static void killDuringMoves(GrowingCluster test, SplittableRandom random) {
+    test.await(() -> test.partitions().stream().anyMatch(Partition::isReassigning));
+    test.cluster.quorum().deposeLeader();
+    for (int kill = 0; kill < 2; kill++) {
+      test.simulation.runFor(Duration.ofMillis(random.nextInt(400)));
+      Node node = test.cluster.node(random.nextInt(1, 6));
+      node.crash();
+      test.simulation.runFor(Duration.ofMillis(random.nextInt(4_000)));
+      node.restart();
+      test.await(node::isServing);
+    }
+  }
+
+  @Test
+  void whileItIsOffItOnlyPlansAndDrains() {
+    try (GrowingCluster test = with("balancer.enable", "false")) {
+      List<List<Integer>> before = test.placement();
+      test.start(4, 5);
+      test.simulation.runFor(A_WHILE);
+      assertThat(test.placement()).isEqualTo(before);
+      var balance = (DescribeBalanceResponse) test.ask(operations -> operations.balance(1));
+      assertThat(balance.plannedMoves()).isPositive();
+      assertThat(balance.moves())
+          .singleElement()
+          .matches(move -> move.reason().equals("brokers differ in replicas"));
+
+      test.order(operations -> operations.setMode(1, BrokerMode.DRAINING));
+      test.await(() -> test.replicasOn(1) == 0);
+      assertThat(test.replicasOn(2)).isEqualTo(10);
+
+      test.order(operations -> operations.configure("balancer.enable", "true"));
+      test.await(() -> test.isEvenOn(2, 3, 4, 5));
+    }
+  }
+
+  @Test
+  void aDrainOutlastsARestartAndKeepsNewTopicsAway() {
+    try (GrowingCluster test = with()) {
+      assertThat(test.tryOrder(operations -> operations.setMode(3, BrokerMode.DRAINING)))
+          .contains("10 partitions are on every other broker");
+      test.start(4);
+      test.order(operations -> operations.setMode(3, BrokerMode.DRAINING));
+      test.cluster.node(3).kill();
+      test.cluster.node(3).restart();
+      test.await(() -> test.cluster.node(3).isServing() && test.replicasOn(3) == 0);
+
+      SimulatedHost host = test.simulation.host("creator");
+      ClusterAdmin admin = new ClusterAdmin(host, test.cluster.addresses(), test.history, 4, 3);
+      test.simulation.run(host, "create", () -> admin.create(List.of("later"), 8));
+
+      assertThat(test.cluster.image().topic("later").orElseThrow().partitions().values())
+          .noneMatch(each -> each.isOn(3));
+    }
+  }
+
+  @Test
+  void aBrokerThatWasRemovedWhileItWasDownStaysOut() {
+    try (GrowingCluster test = with()) {
+      test.start(4);
+      test.cluster.node(3).kill();
+      test.order(operations -> operations.setMode(3, BrokerMode.DRAINING));
+      test.await(
+          () -> test.replicasOn(3) == 0 && test.cluster.image().broker(3).orElseThrow().fenced());
+      test.order(operations -> operations.setMode(3, BrokerMode.REMOVED));
+      test.order(operations -> operations.unregister(3));
+
+      test.cluster.node(3).restart();
+      test.simulation.runFor(Duration.ofSeconds(5));
+
+      ClusterImage image = test.cluster.image();
+      assertThat(image.broker(3)).isEmpty();
+      assertThat(
+              ClusterImage.of(image.offset(), image.epoch(), image.toRecords()).nodes().removed())
+          .containsOnlyKeys(3);
+    }
+  }
+
+  @Test
+  void itRestsWhileABrokerIsDownAndThenRebuildsItsReplicas() {
+    try (GrowingCluster test = with("balancer.restore.after.ms", "30000")) {
+      List<List<Integer>> before = test.placement();
+      test.cluster.node(3).kill();
+      test.start(4);
+      test.simulation.runFor(A_WHILE);
+      assertThat(test.placement()).isEqualTo(before);
+      assertThat(
+              ((DescribeBalanceResponse) test.ask(operations -> operations.balance(0))).waiting())
+          .isEqualTo("broker 3 is down");
+
+      test.await(() -> test.isEvenOn(1, 2, 4));
+    }
+  }
+
+  @Test
+  void aBrokerInMaintenanceLeadsNothingAndKeepsItsReplicas() {
+    try (GrowingCluster test = with("balancer.restore.after.ms", "5000")) {
+      test.order(operations -> operations.setMode(3, BrokerMode.MAINTENANCE));
+      assertThat(test.leadersOn(3)).isZero();
+      assertThat(test.ask(operations -> operations.stopObstacles(3)).toString())
+          .doesNotContain("partitions");
+      test.start(4);
+      test.cluster.node(3).kill();
+      test.simulation.runFor(A_WHILE);
+      assertThat(test.replicasOn(3)).isEqualTo(10);
+      assertThat(test.ask(operations -> operations.stopObstacles(2)).toString())
+          .contains("10 partitions would fall below min.insync.replicas");
+      assertThat(InSyncCheck.obstacle(test.cluster.image(), 3))
+          .hasValue("10 replicas of this broker are out of sync.");
+
+      test.cluster.node(3).restart();
+      test.await(() -> InSyncCheck.obstacle(test.cluster.image(), 3).isEmpty());
+      assertThat(test.leadersOn(3)).isZero();
+      test.order(operations -> operations.setMode(3, BrokerMode.NORMAL));
+
+      assertThat(test.leadersOn(3)).isPositive();
+    }
+  }
+
+  @Test
+  void whatAnOperatorHasPlacedStaysUntilItIsUnpinned() {
+    try (GrowingCluster test = with()) {
+      Map<TopicPartition, List<Integer>> all = new TreeMap<>();
+      test.history.partitions().forEach(name -> all.put(name, List.of(1, 2, 3)));
+      test.order(operations -> operations.reassign(all, false, Placement.PINNED));
+      test.start(4, 5);
+      test.simulation.runFor(A_WHILE);
+      assertThat(test.placement()).containsOnly(List.of(1, 2, 3));
+      ClusterImage image = test.cluster.image();
+      assertThat(ClusterImage.of(image.offset(), image.epoch(), image.toRecords()).partition(FIRST))
+          .isEqualTo(image.partition(FIRST));
+
+      test.order(operations -> operations.unpin(null));
+
+      test.await(
+          () ->
+              test.isEvenOn(1, 2, 3, 4, 5)
+                  && IntStream.rangeClosed(1, 5).allMatch(id -> test.leadersOn(id) > 0));
+    }
+  }
+
+  /// The load writes faster than the throttle allows, so only counting the backlog lets moves end.
+  @Test
+  void movesAreThrottledCanBeCancelledAndEndUnderLoad() {
+    try (GrowingCluster test = with("balancer.throttled.rate", "1024")) {
+      test.startLoad();
+      test.simulation.runFor(A_WHILE);
+      test.start(4);
+      test.await(() -> test.replicasOn(4) > 0);
+      test.simulation.runFor(Duration.ofSeconds(2));
+      assertThat(test.partitions()).anyMatch(Partition::isReassigning);
+
+      test.order(operations -> operations.configure("balancer.paused", "true"));
+      test.order(ClusterOperations::cancelMoves);
+      assertThat(test.partitions()).noneMatch(Partition::isReassigning);
+      assertThat(test.partitions()).allMatch(each -> each.replicas().getFirst() == each.leader());
+      List<List<Integer>> cancelled = test.placement();
+      test.simulation.runFor(Duration.ofSeconds(5));
+      assertThat(test.placement()).isEqualTo(cancelled);
+
+      test.order(operations -> operations.configure("balancer.paused", "false"));
+      test.await(() -> test.isEvenOn(1, 2, 3, 4));
+      test.check();
+    }
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.broker.config;
-
-import org.jspecify.annotations.NullMarked;

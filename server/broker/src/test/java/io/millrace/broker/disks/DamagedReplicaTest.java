@@ -1,0 +1,283 @@
+package io.millrace.broker.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.fixture.ClusterAdmin;
+import io.millrace.broker.fixture.ClusterHistory;
+import io.millrace.broker.fixture.ProductClients;
+import io.millrace.broker.fixture.ProductProducer;
+import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.broker.fixture.SimulatedCluster.Node;
+import io.millrace.host.Disk;
+import io.millrace.metadata.Partition;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.replication.HostedPartition;
+import io.millrace.simulator.DiskFaults.Operation;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
+import io.millrace.storage.flush.Journal;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.recovery.RecoveryCase;
+import io.millrace.storage.repair.LossReport;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What happens to a replica whose files changed while its broker was down.
+class DamagedReplicaTest {
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+  private static final Path DATA = Path.of("/data");
+  private static final TopicPartition NAME = new TopicPartition("a", 0);
+  private static final Path REPLICA = DATA.resolve("a-0");
+
+  private final Simulation simulation = new Simulation(8);
+  private final SimulatedCluster cluster =
+      new SimulatedCluster(
+          simulation,
+          4,
+          3,
+          List.of(DATA),
+          Map.of("min.insync.replicas", "2", "log.roll.ms", "2000"),
+          SimulatedCluster.Seams.NONE);
+
+  private final ClusterHistory history = new ClusterHistory(simulation, List.of(NAME.topic()), 1);
+  private final SimulatedHost client = simulation.host("client");
+  private final ClusterAdmin admin = new ClusterAdmin(client, cluster.addresses(), history, 4, 3);
+
+  /// The end of the acknowledged records.
+  private long end;
+
+  @BeforeEach
+  void writeSome() {
+    cluster.start(LIMIT);
+    simulation.run(client, "create topics", () -> admin.create(List.of(NAME.topic()), 1));
+    AtomicBoolean isOver = produce();
+    simulation.runFor(Duration.ofSeconds(5));
+    isOver.set(true);
+    // So that the checkpoints cover all records.
+    simulation.runFor(Duration.ofSeconds(10));
+    end = hosted(leader()).highWatermark();
+    assertThat(end).isGreaterThan(20);
+  }
+
+  /// Produces until the result is set.
+  private AtomicBoolean produce() {
+    AtomicBoolean isOver = new AtomicBoolean();
+    client
+        .tasks()
+        .start(
+            "producer",
+            () ->
+                new ProductProducer(
+                        new ProductClients(cluster.addresses()).connect(client), client, history)
+                    .run(isOver::get));
+    return isOver;
+  }
+
+  @AfterEach
+  void close() {
+    simulation.close();
+  }
+
+  private Partition partition() {
+    return Objects.requireNonNull(
+        cluster.image().topic(NAME.topic()).orElseThrow().partition(NAME.partition()));
+  }
+
+  private Node leader() {
+    return cluster.node(partition().leader());
+  }
+
+  private static HostedPartition hosted(Node node) {
+    var partitions = node.server().orElseThrow().partitions();
+    return partitions
+        .find(NAME)
+        .<HostedPartition>map(led -> led)
+        .or(() -> partitions.findFollowed(NAME))
+        .orElseThrow();
+  }
+
+  /// Retries until a controller accepts it: there may be none for a moment.
+  private void reassign(List<Integer> replicas) {
+    do {
+      admin.reassign(NAME, replicas);
+      simulation.runFor(Duration.ofSeconds(1));
+    } while (!partition().isReassigning() && !partition().replicas().equals(replicas));
+  }
+
+  private void assertAllHaveEverything() {
+    simulation.runUntil(cluster::isWhole, LIMIT);
+    for (int id : partition().replicas()) {
+      assertThat(hosted(cluster.node(id)).log().logEndOffset()).isGreaterThanOrEqualTo(end);
+      assertThat(hosted(cluster.node(id)).log().logStartOffset()).isZero();
+    }
+  }
+
+  enum Damage {
+    LAST_SEGMENT_OVERWRITTEN,
+    FIRST_SEGMENT_GONE,
+    EVERYTHING_GONE
+  }
+
+  /// All nodes lose power. The first one back is the former leader, which lacks records.
+  @ParameterizedTest
+  @EnumSource
+  void oneThatLacksRecordsDoesNotLeadBeforeItHasThem(Damage damage) {
+    Node damaged = leader();
+    cluster.nodes().forEach(Node::crash);
+    damaged.host().restart();
+    simulation.run(damaged.host(), "damage", () -> damage(damaged.host().disk(), damage));
+    startWithOneOtherFirst(damaged);
+    assertAllHaveEverything();
+  }
+
+  /// The same when the last records are only in the leader's journal, and most of it is zeroed.
+  @Test
+  void oneWhoseJournalIsDamagedDoesNotLeadBeforeItHasTheRecords() throws IOException {
+    AtomicBoolean isOver = produce();
+    Node damaged = leader();
+    simulation.runUntil(() -> hosted(damaged).highWatermark() > end + 30, LIMIT);
+    isOver.set(true);
+    end = hosted(damaged).highWatermark();
+    client.kill();
+    cluster.nodes().forEach(Node::kill);
+    damaged.host().restart();
+    simulation.run(damaged.host(), "damage", () -> zeroJournal(damaged.host().disk()));
+    startWithOneOtherFirst(damaged);
+    assertAllHaveEverything();
+    assertThat(hosted(damaged).log().damage().cases()).anyMatch(RecoveryCase::isDamage);
+    for (int id : partition().replicas()) {
+      PartitionLog log = hosted(cluster.node(id)).log();
+      simulation.run(
+          cluster.node(id).host(),
+          "look",
+          () ->
+              assertThat(LossReport.of(log).map(LossReport::missing).orElse(List.of())).isEmpty());
+      assertThat(log.logEndOffset()).as("no offset is skipped").isLessThan(end + 1_000);
+    }
+  }
+
+  private static void zeroJournal(Disk disk) throws IOException {
+    try (Disk.File file = disk.open(DATA.resolve(Journal.FILE + 0), Disk.OpenMode.EXISTING)) {
+      file.write(ByteBuffer.allocate((int) file.size() - 8_192), 8_192);
+    }
+  }
+
+  private void startWithOneOtherFirst(Node damaged) {
+    damaged.start();
+    Node other =
+        partition().replicas().stream()
+            .filter(id -> id != damaged.id())
+            .map(cluster::node)
+            .findFirst()
+            .orElseThrow();
+    other.restart();
+    simulation.runFor(Duration.ofSeconds(20));
+    cluster.nodes().stream().filter(node -> !node.host().isUp()).forEach(Node::restart);
+  }
+
+  private static void damage(Disk disk, Damage damage) throws IOException {
+    List<Path> segments = segments(disk);
+    assertThat(segments).hasSizeGreaterThan(1);
+    switch (damage) {
+      case LAST_SEGMENT_OVERWRITTEN -> {
+        try (Disk.File log = disk.open(segments.getLast(), Disk.OpenMode.EXISTING)) {
+          log.write(ByteBuffer.wrap(new byte[200]), log.size() / 2);
+          log.force();
+        }
+      }
+      case FIRST_SEGMENT_GONE -> disk.delete(segments.getFirst());
+      case EVERYTHING_GONE -> {
+        for (Path segment : segments) {
+          disk.delete(segment);
+        }
+      }
+    }
+    disk.forceDirectory(REPLICA);
+  }
+
+  private static List<Path> segments(Disk disk) throws IOException {
+    return disk.list(REPLICA).stream()
+        .filter(name -> name.endsWith(".log"))
+        .sorted()
+        .map(REPLICA::resolve)
+        .toList();
+  }
+
+  /// The others continue without it.
+  @Test
+  void oneThatCannotBeReadIsOfflineAndTheOthersLead() throws IOException {
+    Node damaged = leader();
+    damaged.crash();
+    damaged.host().restart();
+    Path last = segments(damaged.host().disk()).getLast();
+    damaged.host().disk().faults().fail(Operation.READ, last);
+    damaged.start();
+    simulation.runUntil(damaged::isServing, LIMIT);
+    simulation.runFor(Duration.ofSeconds(5));
+    assertThat(partition().leader()).isNotIn(-1, damaged.id());
+    assertThat(partition().isr()).hasSize(2).doesNotContain(damaged.id());
+    damaged.host().disk().faults().heal();
+    damaged.kill();
+    damaged.restart();
+    assertAllHaveEverything();
+  }
+
+  /// Records that no replica has any more become a single offset gap on all replicas.
+  @ParameterizedTest
+  @ValueSource(ints = {1, -1})
+  void othersCopyAcrossWhatIsLost(int segment) throws IOException {
+    List<Integer> replicas = partition().replicas();
+    Node only = leader();
+    reassign(List.of(only.id()));
+    simulation.runUntil(() -> partition().replicas().size() == 1 && cluster.isWhole(), LIMIT);
+    simulation.runFor(Duration.ofSeconds(10));
+    only.crash();
+    only.host().restart();
+    Disk disk = only.host().disk();
+    List<Path> segments = segments(disk);
+    Path lost = segments.get(Math.floorMod(segment, segments.size()));
+    simulation.run(only.host(), "damage", () -> disk.delete(lost));
+    only.start();
+    simulation.runUntil(() -> only.isServing() && partition().leader() == only.id(), LIMIT);
+    reassign(replicas);
+    simulation.runUntil(() -> partition().isr().size() == 3 && cluster.isWhole(), LIMIT);
+    long endAfterLoss = hosted(only).log().logEndOffset();
+    assertThat(endAfterLoss).isGreaterThanOrEqualTo(end);
+    only.kill();
+    simulation.runUntil(() -> partition().leader() != only.id() && partition().hasLeader(), LIMIT);
+    only.restart();
+    simulation.runUntil(cluster::isWhole, LIMIT);
+    for (int id : replicas) {
+      assertThat(hosted(cluster.node(id)).log().logEndOffset()).isEqualTo(endAfterLoss);
+    }
+  }
+
+  /// Nothing would ever use it again.
+  @Test
+  void oneThatWasGivenToAnotherMeanwhileIsDeleted() throws IOException {
+    Node away = cluster.node(partition().replicas().getLast());
+    away.kill();
+    int successor = 10 - partition().replicas().stream().mapToInt(Integer::intValue).sum();
+    List<Integer> replicas =
+        partition().replicas().stream().map(id -> id == away.id() ? successor : id).toList();
+    reassign(replicas);
+    simulation.runUntil(() -> partition().replicas().equals(replicas), LIMIT);
+    away.restart();
+    simulation.runUntil(away::isServing, LIMIT);
+    simulation.runFor(Duration.ofSeconds(5));
+    assertThat(away.host().disk().exists(REPLICA)).isFalse();
+    assertAllHaveEverything();
+  }
+}

@@ -1,0 +1,178 @@
+package io.millrace.broker.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.fixture.Batches;
+import io.millrace.broker.fixture.OneTopicCluster;
+import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.broker.fixture.SimulatedCluster.Node;
+import io.millrace.replication.LedPartition;
+import io.millrace.simulator.DiskBackup;
+import io.millrace.simulator.Simulation;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Disks and metadata that go back in time.
+final class RestoredDiskTest {
+  private static final Path DATA = OneTopicCluster.DATA;
+
+  private final OneTopicCluster test =
+      new OneTopicCluster(3, List.of(DATA), Map.of("min.insync.replicas", "2"));
+  private final SimulatedCluster cluster = test.cluster;
+
+  @AfterEach
+  void close() {
+    test.close();
+  }
+
+  private void crashAll() {
+    cluster.nodes().stream().filter(node -> node.host().isUp()).forEach(Node::crash);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestoredReplicaLeadsOnlyAfterItHasCopied(boolean isSnapshotOfRunningNode) {
+    test.write();
+    Node restored = test.leader();
+    List<Node> others = test.followers();
+    if (!isSnapshotOfRunningNode) {
+      restored.stop();
+      test.await(() -> !restored.host().isUp());
+    }
+    DiskBackup backup = restored.host().disk().backUp(DATA);
+    if (!isSnapshotOfRunningNode) {
+      restored.restart();
+      test.await(cluster::isWhole);
+    }
+    test.write();
+    int acknowledged = test.read();
+    others.getFirst().stop();
+    test.await(() -> !others.getFirst().host().isUp());
+    crashAll();
+
+    restored.host().disk().restore(DATA, backup);
+    restored.restart();
+    others.getFirst().restart();
+    test.await(restored::isServing);
+    test.simulation.runFor(Duration.ofSeconds(30));
+    assertThat(test.partition().hasLeader()).isFalse();
+
+    others.getLast().restart();
+    test.await(cluster::isWhole);
+    assertThat(test.partition().uncleanEpoch()).isNegative();
+    assertThat(test.read()).isEqualTo(acknowledged);
+  }
+
+  @Test
+  void anOrdinaryCrashCostsNoReplicaItsEligibility() {
+    test.write();
+    Node first = test.leader();
+    Node second = test.followers().getFirst();
+    crashAll();
+    first.restart();
+    second.restart();
+    test.await(() -> first.isServing() && second.isServing() && test.partition().isr().size() == 2);
+    assertThat(test.partition().uncleanEpoch()).isNegative();
+  }
+
+  @Test
+  void aFollowerKeepsWhatItCutsOff() {
+    test.write();
+    Node old = test.leader();
+    test.followers().forEach(node -> test.simulation.network().cut(old.name(), node.name()));
+    LedPartition led =
+        old.server().orElseThrow().partitions().find(OneTopicCluster.NAME).orElseThrow();
+    long offset = led.log().logEndOffset();
+    test.simulation.run(
+        old.host(), "append", () -> led.append(Batches.at(old.host().clock().wallMs(), "x")));
+    test.await(() -> test.partition().hasLeader() && test.leader() != old);
+    // The client may first try the old leader, which does not answer.
+    assertThat(test.write(Duration.ofSeconds(40))).isPositive();
+    test.simulation.network().healAll();
+    test.await(cluster::isWhole);
+
+    List<String> kept =
+        test.list(old, DATA).stream().filter(name -> name.endsWith("-truncated")).toList();
+    assertThat(kept).singleElement().asString().startsWith("a-0.");
+    assertThat(test.list(old, DATA.resolve(kept.getFirst())))
+        .containsExactly("%020d.log".formatted(offset));
+  }
+
+  private void startWithEmptyControllers() {
+    crashAll();
+    cluster.loseMetadata();
+    cluster.nodes().forEach(Node::restart);
+  }
+
+  private void startWithRealControllers() {
+    crashAll();
+    cluster.findMetadata();
+    cluster.nodes().forEach(Node::restart);
+    test.await(cluster::isWhole);
+  }
+
+  @Test
+  void brokersRefuseEmptyControllersOfTheSameClusterId() {
+    test.write();
+    int acknowledged = test.read();
+    startWithEmptyControllers();
+    test.simulation.runFor(Duration.ofSeconds(30));
+
+    assertThat(cluster.nodes())
+        .noneMatch(Node::isServing)
+        .anyMatch(node -> node.host().deaths() > 0);
+    assertThat(cluster.nodes()).allMatch(node -> test.list(node, DATA).contains("a-0"));
+    startWithRealControllers();
+    assertThat(test.read()).isEqualTo(acknowledged);
+  }
+
+  @Test
+  void straysOfAnOperatorsMistakeComeBackWithTheRealMetadata() {
+    test.write();
+    int acknowledged = test.read();
+    cluster.set("accept.older.metadata", "true");
+    startWithEmptyControllers();
+    test.await(() -> cluster.nodes().stream().allMatch(Node::isServing));
+    assertThat(cluster.nodes()).noneMatch(node -> test.list(node, DATA).contains("a-0"));
+
+    // Relative to the real metadata the directories were rolled back, so an operator must elect a
+    // leader.
+    crashAll();
+    cluster.findMetadata();
+    cluster.nodes().forEach(Node::restart);
+    test.await(() -> cluster.nodes().stream().allMatch(Node::isServing));
+    test.admin.electUncleanly();
+    test.await(cluster::isWhole);
+    assertThat(test.read()).isEqualTo(acknowledged);
+  }
+
+  @Test
+  void aBrokerWithoutLogsThatHasJoinedEmptyControllersReturnsToTheRealOnes() {
+    try (Simulation simulation = new Simulation(3)) {
+      SimulatedCluster young =
+          new SimulatedCluster(
+              simulation, 3, 3, List.of(DATA), Map.of(), SimulatedCluster.Seams.NONE);
+      young.start(OneTopicCluster.LIMIT);
+      young.nodes().forEach(Node::crash);
+      young.loseMetadata();
+      // The setting stands in for the chance that the stamps fit. Restarts then raise them.
+      for (int round = 0; round < 4; round++) {
+        young.set("accept.older.metadata", String.valueOf(round == 0));
+        young.nodes().forEach(Node::restart);
+        simulation.runUntil(young::isWhole, OneTopicCluster.LIMIT);
+        simulation.runFor(Duration.ofSeconds(5));
+        young.nodes().forEach(Node::crash);
+      }
+      young.findMetadata();
+      young.nodes().forEach(Node::restart);
+      simulation.runFor(Duration.ofSeconds(20));
+      assertThat(young.nodes()).allMatch(Node::isServing);
+    }
+  }
+}

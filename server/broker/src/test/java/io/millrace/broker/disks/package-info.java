@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.broker.disks;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.broker.history;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.broker.login;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.broker.membership;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.broker.metadata;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.broker.net;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.broker.quota;
-
-import org.jspecify.annotations.NullMarked;

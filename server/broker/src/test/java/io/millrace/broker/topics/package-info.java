@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.broker.topics;
-
-import org.jspecify.annotations.NullMarked;

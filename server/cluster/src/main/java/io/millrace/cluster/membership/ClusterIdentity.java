@@ -1,0 +1,181 @@
+package io.millrace.cluster.membership;
+
+import io.millrace.config.BrokerConfig;
+import io.millrace.config.QuorumConfig;
+import io.millrace.connection.ConnectionPool;
+import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import io.millrace.host.Net;
+import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.log.Quorum;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FollowMetadataRequest;
+import io.millrace.protocol.message.FollowMetadataResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Determines which cluster a new data directory belongs to, so that operators need not format
+/// directories or hand out ids.
+///
+/// The id is random, so that controllers that start without their disks are never mistaken for
+/// their former cluster. The initial voter with the lowest node id chooses it, unless another voter
+/// already has one. All other nodes ask for it. A single node chooses its own.
+public final class ClusterIdentity {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentity.class);
+
+  private static final String META_PROPERTIES = "meta.properties";
+  private static final Duration ATTEMPT = Duration.ofSeconds(2);
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration QUICK_PAUSE = Duration.ofMillis(50);
+
+  /// How long to wait for a response before logging what may be missing.
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  private static final Duration REMINDER = Duration.ofMinutes(1);
+
+  /// Asks a controller for its cluster id but no records: fetching all metadata of a large cluster
+  /// may take longer than [#ATTEMPT].
+  static final FollowMetadataRequest QUESTION =
+      FollowMetadataRequest.builder().clusterId(null).offset(Long.MAX_VALUE).build();
+
+  private ClusterIdentity() {}
+
+  /// The id for a new directory, or the one that the directory must have. Empty if the directory
+  /// decides.
+  public static Optional<String> of(Host host, BrokerConfig config, ConnectionPool network)
+      throws IOException, InterruptedException {
+    Optional<String> given = config.node().clusterId();
+    boolean isNew =
+        !host.disk().exists(config.storage().metadataDirectory().resolve(META_PROPERTIES));
+    if (given.isPresent() || !isNew) {
+      return given;
+    }
+    QuorumConfig quorum = config.quorum();
+    return switch (quorum.membership()) {
+      case ALONE -> Optional.empty();
+      case VOTER -> askVoters(host, config, network);
+      case CANDIDATE, OBSERVER -> Optional.of(ask(host, config, network));
+    };
+  }
+
+  /// A voter that has lost its directory gets the id too. The quorum then rejects it.
+  private static Optional<String> askVoters(Host host, BrokerConfig config, ConnectionPool network)
+      throws InterruptedException {
+    List<Quorum.Voter> voters = config.quorum().voters();
+    Quorum.Voter first = voters.getFirst();
+    Deadline patience = host.clock().deadlineIn(PATIENCE);
+    while (true) {
+      String problem = "";
+      for (Quorum.Voter voter : voters.reversed()) {
+        try {
+          if (voter.nodeId() != config.node().id()) {
+            Net.Endpoint address = new Net.Endpoint(voter.host(), voter.port());
+            return Optional.of(askOne(host, network, address).clusterId());
+          }
+        } catch (IOException e) {
+          problem = String.valueOf(e.getMessage());
+        }
+      }
+      if (first.nodeId() == config.node().id()) {
+        return Optional.empty();
+      }
+      if (host.clock().isPast(patience)) {
+        LOG.info(
+            "The first start of a quorum needs all of its voters. Waiting for node {} at {}:{},"
+                + " which chooses the cluster id: {}",
+            first.nodeId(),
+            first.host(),
+            first.port(),
+            problem);
+        patience = host.clock().deadlineIn(REMINDER);
+      }
+      host.clock().sleep(QUICK_PAUSE);
+    }
+  }
+
+  private static FollowMetadataResponse askOne(
+      Host host, ConnectionPool network, Net.Endpoint controller)
+      throws IOException, InterruptedException {
+    FollowMetadataResponse response =
+        (FollowMetadataResponse)
+            network.call(
+                controller,
+                ApiKey.FOLLOW_METADATA,
+                (short) 0,
+                QUESTION,
+                host.clock().deadlineIn(ATTEMPT));
+    if (response.errorCode() != ErrorCode.NONE.code()) {
+      throw new IOException(controller + " returned " + ErrorCode.forCode(response.errorCode()));
+    }
+    return response;
+  }
+
+  /// Throws `IOException` if the node is a voter of the cluster. It has forgotten its votes, and
+  /// may have held one of only two copies of committed records.
+  private static String ask(Host host, BrokerConfig config, ConnectionPool network)
+      throws IOException, InterruptedException {
+    boolean isTold = false;
+    Deadline patience = host.clock().deadlineIn(PATIENCE);
+    while (true) {
+      for (Net.Endpoint controller : config.quorum().bootstrap()) {
+        FollowMetadataResponse response;
+        try {
+          response = askOne(host, network, controller);
+        } catch (IOException e) {
+          if (!isTold) {
+            LOG.info(
+                "Waiting for a controller that says which cluster this is: {}", e.getMessage());
+            isTold = true;
+          }
+          continue;
+        }
+        boolean rejoins =
+            config.node().isController()
+                && config.settings().get(BrokerKeys.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE);
+        if (!rejoins
+            && response.voters().stream().anyMatch(each -> each.nodeId() == config.node().id())) {
+          throw new IOException(
+              "node %d votes in the metadata quorum, says %s:%d, but %s is empty: what it held is lost. Start it with controller.quorum.auto.join.enable=true. Or remove it with millrace cluster remove-voter, start it again, and add it with millrace cluster add-voter"
+                  .formatted(
+                      config.node().id(),
+                      controller.host(),
+                      controller.port(),
+                      config.storage().metadataDirectory()));
+        }
+        return response.clusterId();
+      }
+      if (host.clock().isPast(patience)) {
+        LOG.warn(whatIsMissing(config));
+        patience = host.clock().deadlineIn(REMINDER);
+      }
+      host.clock().sleep(PAUSE);
+    }
+  }
+
+  /// With Kafka, an operator formats the directories and so decides which nodes start a quorum.
+  /// Here the settings decide. Nodes that have only bootstrap servers wait for each other.
+  static String whatIsMissing(BrokerConfig config) {
+    QuorumConfig quorum = config.quorum();
+    String asked =
+        "No controller answers at "
+            + String.join(", ", quorum.bootstrap().stream().map(Net.Endpoint::toString).toList());
+    if (quorum.membership() != QuorumConfig.Membership.CANDIDATE) {
+      return asked + ". This broker waits for one";
+    }
+    Quorum.Voter self = quorum.self().orElseThrow();
+    String own = self.nodeId() + "@" + new Net.Endpoint(self.host(), self.port());
+    return asked
+        + ". A new cluster needs to be told who begins it: in place of"
+        + " controller.quorum.bootstrap.servers, give all its first controllers the same"
+        + " controller.quorum.voters="
+        + own
+        + ",<id>@<host>:<port>,... or give only this one controller.quorum.voters="
+        + own
+        + " and add the others with 'millrace cluster add-voter'";
+  }
+}

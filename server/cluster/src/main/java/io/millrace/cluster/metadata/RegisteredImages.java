@@ -1,0 +1,42 @@
+package io.millrace.cluster.metadata;
+
+import io.millrace.metadata.Broker;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.ImageListener;
+import io.millrace.protocol.Uuid;
+import java.util.Optional;
+
+/// Withholds the metadata from a listener until they show that this process is registered. Then the
+/// listener gets everything at once.
+///
+/// The metadata that a node knows when it starts may be long out of date. According to them it
+/// might lead partitions in an epoch that is over, and append records that are indistinguishable
+/// from those of the real leader. It might also delete a replica that was taken away and given back
+/// since. When the controller registers a process, it ends all roles of the previous process.
+public final class RegisteredImages implements ImageListener {
+  private final int brokerId;
+  private final Uuid incarnation;
+  private final ImageListener listener;
+  private boolean isRegistered;
+
+  /// @param incarnation the id with which this process registers
+  public RegisteredImages(int brokerId, Uuid incarnation, ImageListener listener) {
+    this.brokerId = brokerId;
+    this.incarnation = incarnation;
+    this.listener = listener;
+  }
+
+  @Override
+  public void onImage(ImageDelta delta) {
+    if (isRegistered) {
+      listener.onImage(delta);
+      return;
+    }
+    Optional<Broker> own = delta.after().broker(brokerId);
+    if (own.filter(broker -> broker.incarnationId().equals(incarnation)).isPresent()) {
+      isRegistered = true;
+      listener.onImage(ImageDelta.between(ClusterImage.EMPTY, delta.after()));
+    }
+  }
+}

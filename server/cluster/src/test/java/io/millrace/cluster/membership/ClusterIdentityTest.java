@@ -1,0 +1,56 @@
+package io.millrace.cluster.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.cluster.metadata.MetadataFeed;
+import io.millrace.config.BrokerConfig;
+import io.millrace.config.Machine;
+import io.millrace.config.ServerProperties;
+import io.millrace.host.Host;
+import io.millrace.host.jdk.JdkHost;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.log.Quorum;
+import io.millrace.metadata.log.SingleVoter;
+import io.millrace.protocol.message.FollowMetadataResponse;
+import org.junit.jupiter.api.Test;
+
+final class ClusterIdentityTest {
+  @Test
+  void nodesThatWaitForEachOtherAreToldHowToBegin() {
+    assertThat(missing("node.id=2", "listeners=PLAINTEXT://b:1,CONTROLLER://0.0.0.0:9093"))
+        .startsWith("No controller answers at a:9093, b:9093. A new cluster needs")
+        .contains("the same controller.quorum.voters=2@b:9093,<id>@<host>:<port>,...")
+        .contains("only this one controller.quorum.voters=2@b:9093 and add the others");
+    assertThat(missing("process.roles=broker", "listeners=PLAINTEXT://c:1"))
+        .isEqualTo("No controller answers at a:9093, b:9093. This broker waits for one");
+  }
+
+  @Test
+  void whoAsksForTheClusterGetsNoRecords() throws Exception {
+    Host host = new JdkHost((_, _) -> {});
+    MetadataFeed feed =
+        new MetadataFeed(
+            host,
+            "the-cluster",
+            new ClusterMetadata(() -> ClusterImage.EMPTY, host.clock()),
+            new SingleVoter(Quorum.Voter.withoutAddress(1), () -> new SingleVoter.Position(1, 11))
+                ::describe);
+    feed.onSnapshot(10, 1);
+    FollowMetadataResponse answer = feed.answer(ClusterIdentity.QUESTION);
+    assertThat(answer.clusterId()).isEqualTo("the-cluster");
+    assertThat(answer.voters()).hasSize(1);
+    assertThat(answer.snapshotEndOffset()).isEqualTo(-1);
+    assertThat(answer.batches()).isEmpty();
+  }
+
+  private static String missing(String... settings) {
+    ServerProperties.Builder builder = ServerProperties.builder();
+    builder.set("controller.quorum.bootstrap.servers=a:9093,b:9093");
+    for (String setting : settings) {
+      builder.set(setting);
+    }
+    return ClusterIdentity.whatIsMissing(
+        BrokerConfig.of(builder.build(), new Machine(() -> "b", _ -> false, 64 << 20)));
+  }
+}

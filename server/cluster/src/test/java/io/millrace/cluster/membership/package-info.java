@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.cluster.membership;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.cluster.metadata;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.cluster.topics;
+
+import org.jspecify.annotations.NullMarked;

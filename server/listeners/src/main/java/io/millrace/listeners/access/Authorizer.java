@@ -1,0 +1,156 @@
+package io.millrace.listeners.access;
+
+import io.millrace.host.Clock;
+import io.millrace.listeners.login.Principal;
+import io.millrace.listeners.request.Caller;
+import io.millrace.listeners.request.Notices;
+import io.millrace.metadata.Acls;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.metadata.config.Config;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Authorizes operations by the ACLs in the metadata, with the exceptions that `super.users` and
+/// `allow.everyone.if.no.acl.found` configure.
+public final class Authorizer {
+  private static final Logger LOG = LoggerFactory.getLogger(Authorizer.class);
+  private static final int MAX_WARNINGS = 20;
+
+  private final CommittedMetadata metadata;
+  private final Set<String> superUsers;
+  private final boolean isOpenWithoutRules;
+  private final Notices refusals;
+  private final Consumer<Denial> audit;
+  private final Clock clock;
+
+  /// The most recently used ACLs. The index is rebuilt when the ACLs in the metadata change.
+  private volatile Arranged arranged = new Arranged(ClusterImage.EMPTY.accessRules());
+
+  private record Arranged(Acls rules, AclIndex index) {
+    Arranged(Acls rules) {
+      this(rules, new AclIndex(rules.byId().values()));
+    }
+  }
+
+  private Authorizer(
+      CommittedMetadata metadata,
+      Set<String> superUsers,
+      boolean isOpenWithoutRules,
+      Consumer<Denial> audit,
+      Clock clock) {
+    this.metadata = metadata;
+    this.superUsers = superUsers;
+    this.isOpenWithoutRules = isOpenWithoutRules;
+    this.refusals = new Notices(clock, LOG);
+    this.audit = audit;
+    this.clock = clock;
+  }
+
+  /// Returns the configured authorizer; empty if ACLs are off.
+  ///
+  /// @param audit receives every denial, whereas the log shows each only once a minute
+  public static Optional<Authorizer> of(
+      Config settings, CommittedMetadata metadata, Consumer<Denial> audit, Clock clock) {
+
+    if (!isConfigured(settings)) {
+      return Optional.empty();
+    }
+    Set<String> superUsers = new HashSet<>();
+    for (String user : settings.get(BrokerKeys.SUPER_USERS).split(";", -1)) {
+      superUsers.add(user.strip());
+    }
+
+    return Optional.of(
+        new Authorizer(
+            metadata,
+            superUsers,
+            settings.get(BrokerKeys.ALLOW_EVERYONE_IF_NO_ACL_FOUND),
+            audit,
+            clock));
+  }
+
+  /// Whether the settings turn ACLs on.
+  public static boolean isConfigured(Config settings) {
+    return !settings.get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank();
+  }
+
+  /// Returns the permissions of a request's sender.
+  public Permissions of(Caller caller) {
+    return of(caller.principal(), caller.address().host());
+  }
+
+  /// Returns the permissions of a user who connects from `host`.
+  public Permissions of(Principal principal, String host) {
+    return new Permissions(this, principal, host);
+  }
+
+  boolean allows(
+      Principal principal, String host, Operation operation, ResourceType type, String name) {
+    if (principal.hasNodeRights() || superUsers.contains(principal.toString())) {
+      return true;
+    }
+    AclIndex.Found found = index().find(principal.toString(), host, operation, type, name);
+    return found.isAllowed() || (isOpenWithoutRules && !found.hasAcls());
+  }
+
+  boolean allowsSomewhere(
+      Principal principal, String host, Operation operation, ResourceType type) {
+    // Only wildcard ACLs match the empty name.
+    return allows(principal, host, operation, type, "")
+        || index().isAllowedSomewhere(principal.toString(), host, operation, type);
+  }
+
+  void noteAllowed(
+      Principal principal, String host, Operation operation, ResourceType type, String name) {
+    if (LOG.isDebugEnabled()) {
+      LOG.debug("Allowed: {} from {} may {} {}", principal, host, operation, type.describe(name));
+    }
+  }
+
+  void note(Principal principal, String host, Operation operation, ResourceType type, String name) {
+    boolean isDenied =
+        index().find(principal.toString(), host, operation, type, name).deciding().isPresent();
+    String refusal =
+        "%s from %s may not %s %s: %s"
+            .formatted(
+                principal,
+                host,
+                operation,
+                type.describe(name),
+                isDenied ? "a rule denies it" : "no rule allows it");
+    refusals.log(refusal, "Refused: " + refusal);
+    audit.accept(
+        new Denial(clock.wallMs(), principal.toString(), host, operation, type, name, isDenied));
+  }
+
+  /// Warns about stored ACLs that no client can match, when they are added and at startup.
+  @SuppressWarnings("ReferenceEquality") // unchanged parts of an image are the same objects
+  public void warnOfUnmatchableAcls(ImageDelta delta) {
+    Acls before = delta.before().accessRules();
+    if (before != delta.after().accessRules()) {
+      delta.after().accessRules().byId().entrySet().stream()
+          .filter(rule -> !before.byId().containsKey(rule.getKey()))
+          .flatMap(rule -> rule.getValue().warning().stream())
+          .limit(MAX_WARNINGS)
+          .forEach(LOG::warn);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // comparing the ACLs would take longer than a lookup
+  private AclIndex index() {
+    Acls now = metadata.committed().accessRules();
+    Arranged known = arranged;
+    if (known.rules() != now) {
+      known = new Arranged(now);
+      arranged = known;
+    }
+    return known.index();
+  }
+}

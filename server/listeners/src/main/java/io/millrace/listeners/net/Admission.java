@@ -1,0 +1,134 @@
+package io.millrace.listeners.net;
+
+import io.millrace.host.Net;
+import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Counts the connections of a broker and decides which to accept. Guarded by the lock of
+/// [SocketServer], except for [#addresses].
+final class Admission {
+  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+
+  /// Other nodes may exceed the capacity by this many, so that clients cannot lock them out. The
+  /// reserve of descriptors covers that.
+  private static final int FOR_NODES = 48;
+
+  private final Map<String, Integer> countByAddress = new HashMap<>();
+  private final Map<String, Integer> countByListener = new HashMap<>();
+
+  /// The number of connections that count for `max.connections`.
+  private int count;
+
+  /// The number of all connections, and the heap that they take.
+  private int total;
+
+  private long totalBytes;
+
+  private ConnectionCapacity capacity = ConnectionCapacity.UNLIMITED;
+
+  private AdmissionLimits limits;
+  private Map<String, Integer> maxByAddress;
+
+  Admission(AdmissionLimits limits, Map<String, Integer> maxByAddress) {
+    this.limits = limits;
+    this.maxByAddress = maxByAddress;
+  }
+
+  /// Returns the overrides by IP address. Resolves host names, which may take a while. An override
+  /// with an unknown host is logged and left out.
+  static Map<String, Integer> addresses(Net net, AdmissionLimits limits) {
+    Map<String, Integer> byAddress = new HashMap<>();
+    limits
+        .overrides()
+        .forEach(
+            (host, max) -> {
+              try {
+                net.addresses(host).forEach(address -> byAddress.put(address, max));
+              } catch (UnknownHostException e) {
+                LOG.warn("max.connections.per.ip.overrides: there is no host '{}'", host);
+              }
+            });
+    return byAddress;
+  }
+
+  /// Changes the limits. Returns false, and changes nothing, if the overrides differ: their hosts
+  /// have to be looked up first.
+  boolean limit(AdmissionLimits newLimits) {
+    boolean isSameHosts = newLimits.overrides().equals(limits.overrides());
+    if (isSameHosts) {
+      limits = newLimits;
+    }
+    return isSameHosts;
+  }
+
+  /// Changes the limits, with the overrides by address.
+  void limit(AdmissionLimits newLimits, Map<String, Integer> newMaxByAddress) {
+    limits = newLimits;
+    maxByAddress = newMaxByAddress;
+  }
+
+  /// Called before the first connection.
+  void setCapacity(ConnectionCapacity value) {
+    capacity = value;
+  }
+
+  /// Admits and counts a connection, or returns the reason for rejecting it.
+  Optional<String> enter(String listener, String address) {
+    int allowance = limits.exempt().contains(listener) ? FOR_NODES : 0;
+    if (total - allowance >= capacity.count()) {
+      return Optional.of(
+          "there are " + total + ", which is all that the limit of open files allows (ulimit -n)");
+    }
+    int bytes = capacity.bytesOf(listener);
+    if (totalBytes - (long) allowance * bytes >= capacity.heapBytes()) {
+      return Optional.of("there are " + total + ", which is all that the heap allows (--heap)");
+    }
+
+    if (count >= limits.max() && !limits.exempt().contains(listener)) {
+      return Optional.of("there are " + count + " (max.connections)");
+    }
+    int ofListener = countByListener.getOrDefault(listener, 0);
+    if (ofListener >= limits.maxByListener().getOrDefault(listener, Integer.MAX_VALUE)) {
+      return Optional.of("its listener has " + ofListener + " (max.connections)");
+    }
+    int ofAddress = countByAddress.getOrDefault(address, 0);
+    if (ofAddress >= maxByAddress.getOrDefault(address, limits.maxPerAddress())) {
+      return Optional.of("its address has " + ofAddress + " (max.connections.per.ip)");
+    }
+    if (!limits.exempt().contains(listener)) {
+      count++;
+    }
+    total++;
+    totalBytes += bytes;
+    countByListener.put(listener, ofListener + 1);
+    countByAddress.put(address, ofAddress + 1);
+    return Optional.empty();
+  }
+
+  /// The number of connections of each listener that has some.
+  SortedMap<String, Integer> counts() {
+    return new TreeMap<>(countByListener);
+  }
+
+  /// Counts a connection as closed.
+  void leave(String listener, String address) {
+    if (!limits.exempt().contains(listener)) {
+      count--;
+    }
+    total--;
+    totalBytes -= capacity.bytesOf(listener);
+    countByListener.merge(listener, -1, Admission::sumOrNone);
+    countByAddress.merge(address, -1, Admission::sumOrNone);
+  }
+
+  @SuppressWarnings("NullAway") // null removes the entry
+  private static Integer sumOrNone(int count, int change) {
+    return count + change == 0 ? null : count + change;
+  }
+}

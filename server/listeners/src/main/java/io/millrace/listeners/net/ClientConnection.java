@@ -1,0 +1,339 @@
+package io.millrace.listeners.net;
+
+import io.millrace.host.BrokenStateError;
+import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import io.millrace.host.Net;
+import io.millrace.host.StopSignal;
+import io.millrace.listeners.login.AuthenticationSession;
+import io.millrace.listeners.request.ApiRegistry;
+import io.millrace.listeners.request.Caller;
+import io.millrace.listeners.request.FlushGroup;
+import io.millrace.listeners.request.HeaderlessSasl;
+import io.millrace.listeners.request.Notices;
+import io.millrace.protocol.MalformedMessageException;
+import io.millrace.security.tls.NotTlsException;
+import io.millrace.security.tls.TlsException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One client's connection: reads requests and passes them one at a time to a [RequestDispatcher],
+/// in [Burst]s. A [ResponseQueue] sends the replies in the same order.
+///
+/// [#run] is the connection's reading task. Closing, from any task, ends it.
+public final class ClientConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+
+  private final Net.Connection socket;
+  private final Host host;
+  private final String listener;
+  private final FrameReader frames;
+  private final ResponseQueue responses;
+  private final Burst burst;
+  private final RequestDispatcher dispatcher;
+  private final HeaderlessSasl bareLogin;
+  private final RequestLog requestLog;
+  private final RequestFailures failures;
+  private final Notices notices;
+  private final AuthenticationSession login;
+  private final int maxRequestBytes;
+  private final long openedNanos;
+
+  /// Run when the connection has closed. Used only by the reading task.
+  private final TreeMap<String, Runnable> closeActions = new TreeMap<>();
+
+  /// Signalled when the connection closes.
+  private final StopSignal closed;
+
+  /// Requests are throttled until this deadline, because the client exceeded its quota.
+  private volatile Deadline pause = Deadline.NEVER;
+
+  /// The software name and version that the client reported. Used only by the reading task.
+  private Caller.Software software = Caller.Software.UNKNOWN;
+
+  /// Whether the last inspection found the credential deleted. Used only by the inspecting task.
+  private boolean wasRevoked;
+
+  /// When the last complete request arrived.
+  private volatile long lastRequestNanos;
+
+  /// See [Caller.Connection#isDismissed].
+  private volatile boolean isDismissed;
+
+  /// The limits that all connections of a server share, and where their failures are logged.
+  record Shared(
+      RequestMemory memory,
+      ReadBuffers readBuffers,
+      SendBuffers sendBuffers,
+      LargeRequests large,
+      RequestFailures failures,
+      Notices notices) {}
+
+  ClientConnection(
+      Net.Connection socket,
+      Host host,
+      TaskKind tasks,
+      String listener,
+      ApiRegistry apis,
+      AuthenticationSession login,
+      Shared shared,
+      int maxRequestBytes) {
+    this.login = login;
+    this.maxRequestBytes = maxRequestBytes;
+    this.socket = socket;
+    this.host = host;
+    this.listener = listener;
+    this.failures = shared.failures();
+    this.notices = shared.notices();
+    this.frames =
+        new FrameReader(
+            socket,
+            host.clock(),
+            shared.memory(),
+            tasks == TaskKind.DEDICATED ? shared.readBuffers() : null,
+            maxRequestBytes);
+    this.responses = new ResponseQueue(socket, host, tasks, shared.sendBuffers(), this::close);
+    this.burst = new Burst(frames, responses, tasks);
+    Caller caller = new Caller(listener, socket.remote(), watch(), login);
+    this.dispatcher =
+        new RequestDispatcher(apis, caller, responses, burst, shared.large(), failures, notices);
+    this.bareLogin = new HeaderlessSasl(apis, caller);
+    this.requestLog = new RequestLog(apis, caller);
+    this.closed = new StopSignal(host.clock());
+    this.openedNanos = host.clock().nanos();
+    this.lastRequestNanos = openedNanos;
+  }
+
+  private Caller.Connection watch() {
+    return new Caller.Connection() {
+      @Override
+      public void whenClosed(String subject, Runnable action) {
+        closeActions.put(subject, action);
+      }
+
+      @Override
+      public boolean isDismissed() {
+        return isDismissed;
+      }
+
+      @Override
+      public void pauseFor(Duration time) {
+        ClientConnection.this.pauseFor(time);
+      }
+
+      @Override
+      public boolean awaitPause() throws IOException, InterruptedException {
+        return awaitEndOfPause();
+      }
+
+      @Override
+      public Optional<String> localAddress() {
+        return socket.localAddress();
+      }
+
+      @Override
+      public FlushGroup flushes() {
+        return burst.flushes();
+      }
+
+      @Override
+      public void identify(Caller.Software said) {
+        software = said;
+      }
+
+      @Override
+      public Caller.Software software() {
+        return software;
+      }
+    };
+  }
+
+  /// Delays the next request.
+  void pauseFor(Duration time) {
+    pause = host.clock().deadlineIn(time);
+  }
+
+  public Net.Endpoint remote() {
+    return socket.remote();
+  }
+
+  /// Serves the client until either side closes.
+  public void run() throws InterruptedException {
+    try {
+      login.identify(socket.certifiedName());
+      for (ByteBuffer frame = next(); frame != null; frame = next()) {
+        lastRequestNanos = host.clock().nanos();
+        boolean goOn;
+        try {
+          // A response sent meanwhile may have started a pause.
+          goOn = awaitEndOfPause() && answer(frame);
+        } finally {
+          frames.release();
+        }
+        if (!goOn) {
+          responses.drain();
+          break;
+        }
+      }
+    } catch (NotTlsException e) {
+      noteClosed(e, ForeignProtocol.describeWithoutTls(e.firstBytes()));
+      sayGoodbye(e.plain(), e.firstBytes(), true);
+    } catch (FramingException e) {
+      noteClosed(e, String.valueOf(e.getMessage()));
+      sayGoodbye(socket, e.firstBytes(), false);
+    } catch (MalformedMessageException | TlsException e) {
+      noteClosed(e, String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      LOG.debug("The connection from {} ended: {}", remote(), e.toString());
+    } catch (BrokenStateError e) {
+      throw e;
+    } catch (RuntimeException | Error e) {
+      // For example a request that gets no memory, although no other request holds any.
+      failures.log("Closed the connection from " + remote(), e);
+    } finally {
+      burst.abandon();
+      frames.close();
+      sayGoodbye();
+      close();
+      closeActions.values().forEach(this::runCloseAction);
+    }
+  }
+
+  /// Waits until the pause is over. Returns false if the connection was closed meanwhile.
+  private boolean awaitEndOfPause() throws IOException, InterruptedException {
+    Deadline until = pause;
+    if (until.isNever()) {
+      return true;
+    }
+    pause = Deadline.NEVER;
+    // The pause does not delay earlier requests.
+    return host.clock().isPast(until) || (burst.end() && !closed.await(until));
+  }
+
+  /// Waits for the next request. A known pause is served first, because a large request would
+  /// otherwise hold memory during the pause.
+  private @Nullable ByteBuffer next() throws IOException, InterruptedException {
+    if (!awaitEndOfPause()) {
+      return null;
+    }
+    frames.limit(
+        login.awaitsBareMessage() ? 0 : FrameReader.MIN_REQUEST,
+        login.maxRequestBytes(maxRequestBytes));
+    return frames.next();
+  }
+
+  private boolean answer(ByteBuffer frame) throws IOException, InterruptedException {
+    if (login.awaitsBareMessage()) {
+      return answerBare(frame);
+    }
+    requestLog.note(frame);
+    short apiId = frame.getShort(0);
+    boolean goOn = dispatcher.dispatch(frame);
+    if (goOn && burst.takesNext(apiId)) {
+      return true;
+    }
+    return burst.end() && goOn;
+  }
+
+  /// Writes directly to the socket, since no response is outstanding before authentication.
+  private boolean answerBare(ByteBuffer frame) throws IOException, InterruptedException {
+    ByteBuffer answer = bareLogin.answer(frame).orElse(null);
+    if (answer == null) {
+      return false;
+    }
+    socket.write(
+        ByteBuffer.allocate(Integer.BYTES).putInt(answer.remaining()).flip(), answer.duplicate());
+    return true;
+  }
+
+  private void noteClosed(Exception mistake, String reason) {
+    notices.log(
+        remote().host() + " " + mistake.getClass().getSimpleName(),
+        "Closed the connection from %s at listener %s: %s".formatted(remote(), listener, reason));
+  }
+
+  private void runCloseAction(Runnable action) {
+    try {
+      action.run();
+    } catch (BrokenStateError e) {
+      throw e;
+    } catch (RuntimeException | Error e) {
+      failures.log("Cannot clean up after the connection from " + remote(), e);
+    }
+  }
+
+  /// Answers a client that speaks another protocol.
+  private void sayGoodbye(Net.Connection to, int firstBytes, boolean isTls) {
+    try {
+      Optional<ByteBuffer> goodbye = ForeignProtocol.goodbye(firstBytes, isTls);
+      if (goodbye.isPresent()) {
+        to.write(goodbye.get());
+      }
+    } catch (IOException e) {
+      LOG.debug("The connection from {} had ended: {}", remote(), e.toString());
+    }
+  }
+
+  private void sayGoodbye() {
+    try {
+      socket.finish();
+    } catch (IOException e) {
+      LOG.debug("The connection from {} had ended: {}", remote(), e.toString());
+    }
+  }
+
+  /// Closes connections through no fault of their clients. All are marked first, because a client
+  /// that loses one may close its others.
+  static void dismiss(List<ClientConnection> connections) {
+    connections.forEach(connection -> connection.isDismissed = true);
+    connections.forEach(ClientConnection::close);
+  }
+
+  /// Closes the connection. Replies that are not sent yet are dropped.
+  public void close() {
+    closed.give();
+    responses.abandon();
+    try {
+      socket.close();
+    } catch (IOException e) {
+      LOG.debug("Closing the connection from {}: {}", remote(), e.toString());
+    }
+  }
+
+  /// The reason for closing the connection now, if it makes no progress.
+  ///
+  /// `maxIdleNanos`: how long a client may send nothing after its last response. `stallNanos`: how
+  /// long a request, or a response without records, may stall midway.
+  Optional<String> overdue(long now, long maxIdleNanos, long stallNanos) {
+    if (frames.isStalled(now, stallNanos)) {
+      return Optional.of("it stalled in the middle of a request");
+    }
+    if (responses.isStalled(now, stallNanos, maxIdleNanos)) {
+      return Optional.of("it does not read its responses");
+    }
+    if (!login.isOpen() && now - openedNanos > stallNanos) {
+      return Optional.of("it did not authenticate");
+    }
+    // Not on the first inspection, so that a user who deletes itself gets the response. Further
+    // requests fail at once.
+    if (wasRevoked && login.isRevoked()) {
+      return Optional.of("its user or delegation token was deleted");
+    }
+    wasRevoked = login.isRevoked();
+    boolean isIdle = Math.min(now - lastRequestNanos, responses.restNanos(now)) > maxIdleNanos;
+    return isIdle ? Optional.of("it was idle") : Optional.empty();
+  }
+
+  /// For diagnosis.
+  @Override
+  public String toString() {
+    return remote() + " on " + listener;
+  }
+}

@@ -1,0 +1,268 @@
+package io.millrace.listeners.net;
+
+import io.millrace.host.BrokenStateError;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.ApiRegistry;
+import io.millrace.listeners.request.Caller;
+import io.millrace.listeners.request.Notices;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
+import io.millrace.listeners.request.Usage;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.LargeMessageException;
+import io.millrace.protocol.MalformedMessageException;
+import io.millrace.protocol.MessageReader;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.RequestHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Takes each request of a connection from its bytes to its reply: finds the handler, decodes the
+/// request within its share of the heap, calls the handler, and passes the reply to the
+/// [ResponseQueue].
+///
+/// After a failure the client gets an error, or the connection is closed. Only a [BrokenStateError]
+/// leaves the task, and ends the process.
+///
+/// Used by the connection's reading task.
+final class RequestDispatcher {
+  private static final Logger LOG = LoggerFactory.getLogger(RequestDispatcher.class);
+
+  /// The APIs that only report state. They are handled after the connection's earlier responses, as
+  /// all requests are in Kafka: clients take a later response for the newer one. An end offset from
+  /// before a waiting fetch got its records would make the consumer's lag negative.
+  private static final Set<ApiKey> QUERIES = EnumSet.noneOf(ApiKey.class);
+
+  static {
+    for (ApiKey api : ApiKey.values()) {
+      if (api.name().startsWith("LIST_") || api.name().startsWith("DESCRIBE_")) {
+        QUERIES.add(api);
+      }
+    }
+    QUERIES.addAll(List.of(ApiKey.METADATA, ApiKey.OFFSET_FOR_LEADER_EPOCH));
+  }
+
+  /// A larger query does not wait, since it would hold memory that all connections share.
+  private static final int MAX_WAITING_QUERY_BYTES = 256 << 10;
+
+  private final ApiRegistry apis;
+  private final Caller caller;
+  private final ResponseQueue responses;
+  private final Burst burst;
+  private final LargeRequests large;
+  private final RequestFailures failures;
+  private final Notices notices;
+  private boolean isFirst = true;
+
+  RequestDispatcher(
+      ApiRegistry apis,
+      Caller caller,
+      ResponseQueue responses,
+      Burst burst,
+      LargeRequests large,
+      RequestFailures failures,
+      Notices notices) {
+    this.notices = notices;
+    this.apis = apis;
+    this.caller = caller;
+    this.responses = responses;
+    this.burst = burst;
+    this.large = large;
+    this.failures = failures;
+  }
+
+  private record Request(ApiHandler<ApiMessage> handler, ByteBuffer frame, ResponseSlot slot) {
+    ApiKey api() {
+      return handler.api();
+    }
+
+    /// A reply that carries only `error`.
+    Reply failure(ErrorCode error) {
+      Optional<ApiMessage> response = handler.failure(error, slot.version());
+      return response.isPresent()
+          ? new Reply.Now(response.get())
+          : new Reply.Close("its request failed with " + error);
+    }
+  }
+
+  /// Handles a request and queues its reply. Returns false if the connection must close.
+  boolean dispatch(ByteBuffer frame) throws IOException, InterruptedException {
+    short apiId = frame.getShort(0);
+    short version = frame.getShort(2);
+    Optional<ApiHandler<ApiMessage>> handler = apis.find(apiId);
+    if (handler.isEmpty()) {
+      return close("it asked for API " + apiId + ", unknown here");
+    }
+    ApiKey api = handler.get().api();
+    if (!caller.authentication().allows(api)) {
+      return close("it asked for " + api + " before authenticating");
+    }
+    if (version < api.lowestVersion() || version > api.highestStableVersion()) {
+      Optional<ApiMessage> refusal = handler.get().unknownVersion();
+      return refusal.isPresent()
+          ? burst.end() && responses.send(ResponseSlot.of(frame, api, (short) 0), refusal.get())
+          : close(
+              "version %d of %s is outside %d to %d"
+                  .formatted(version, api, api.lowestVersion(), api.highestStableVersion()));
+    }
+    Request request = new Request(handler.get(), frame, ResponseSlot.of(frame, api, version));
+    if (QUERIES.contains(api) && frame.remaining() <= MAX_WAITING_QUERY_BYTES) {
+      responses.drain();
+    }
+    if (!handler.get().waitsForOtherLargeRequests()) {
+      return answer(request, handle(request, Long.MAX_VALUE, true));
+    }
+    Reply reply;
+    try {
+      reply = handle(request, LargeRequests.SMALL_BYTES, true);
+    } catch (LargeMessageException _) {
+      // Earlier requests must not wait while this one waits for its turn.
+      return burst.end() && dispatchLarge(request);
+    }
+    return answer(request, reply);
+  }
+
+  /// Handles a request that takes much of the heap, while no other such request is handled.
+  private boolean dispatchLarge(Request request) throws IOException, InterruptedException {
+    Optional<LargeRequests.Turn> turn = large.begin();
+    if (turn.isEmpty()) {
+      LOG.info(
+          "A {} request from {} waited too long for other large ones",
+          request.api(),
+          caller.address());
+      return answer(request, request.failure(ErrorCode.REQUEST_TIMED_OUT));
+    }
+    try {
+      Reply reply = handle(request, large.maxBytes(), false);
+      large.handled(turn.get());
+      return answer(request, reply) && burst.end();
+    } catch (LargeMessageException e) {
+      LOG.info(
+          "A {} request from {} is too large: {}", request.api(), caller.address(), e.getMessage());
+      return answer(request, request.failure(ErrorCode.INVALID_REQUEST));
+    } finally {
+      large.end(turn.get());
+    }
+  }
+
+  /// @param mayWait whether a quota may delay the request
+  /// @throws LargeMessageException if the request takes more than `heapLimit` bytes of the heap; it
+  ///   was not handled then
+  private Reply handle(Request request, long heapLimit, boolean mayWait)
+      throws InterruptedException {
+    ApiKey api = request.api();
+    int sizeInBytes = request.frame().remaining();
+    short version = request.slot().version();
+    MessageReader reader =
+        new MessageReader(request.frame(), MessageReader.DEFAULT_ELEMENT_LIMIT, heapLimit);
+    // Some clients send their id in another encoding, such as their platform's default.
+    reader.replaceInvalidText(true);
+    // A malformed header closes the connection, because the response format is unknown.
+    RequestHeader header = RequestHeader.read(reader, api.requestHeaderVersion(version));
+    reader.replaceInvalidText(false);
+    String clientId = Objects.requireNonNullElse(header.clientId(), "");
+    Usage usage = apis.usages().begin(api, version, clientId, caller, isFirst);
+    isFirst = false;
+    RequestContext context = new RequestContext(version, clientId, caller, _ -> true, usage);
+    return usage.finish(
+        orFailure(
+            request,
+            () -> {
+              ApiMessage body = api.readRequest(reader, version);
+              Optional<Reply> refusal = usage.admit(body, sizeInBytes, mayWait);
+              return refusal.isPresent() ? refusal.get() : request.handler().handle(body, context);
+            }));
+  }
+
+  private interface Handling {
+    Reply run() throws IOException, InterruptedException;
+  }
+
+  private Reply orFailure(Request request, Handling handling) throws InterruptedException {
+    ApiKey api = request.api();
+    short version = request.slot().version();
+    try {
+      return handling.run();
+    } catch (LargeMessageException | BrokenStateError e) {
+      throw e;
+    } catch (MalformedMessageException e) {
+      notices.log(
+          caller.address().host() + " " + api,
+          "A %s request from %s is malformed: %s".formatted(api, caller.address(), e.getMessage()));
+      return request.failure(ErrorCode.INVALID_REQUEST);
+    } catch (IOException e) {
+      LOG.error("Cannot handle a {} request from {}", api, caller.address(), e);
+      return request.failure(ErrorCode.KAFKA_STORAGE_ERROR);
+    } catch (RuntimeException | Error e) {
+      failures.log("Cannot handle a " + api + " request, version " + version, e);
+      return request.failure(ErrorCode.UNKNOWN_SERVER_ERROR);
+    }
+  }
+
+  private boolean answer(Request request, Reply reply) throws IOException, InterruptedException {
+    if (!burst.isOpen()) {
+      return send(request, reply);
+    }
+    burst.hold(new HeldReply(request, reply));
+    return !reply.endsConnection();
+  }
+
+  private final class HeldReply implements Burst.Held {
+    private final Request request;
+    private final Reply reply;
+
+    HeldReply(Request request, Reply reply) {
+      this.request = request;
+      this.reply = reply;
+    }
+
+    @Override
+    public boolean send() throws IOException, InterruptedException {
+      return RequestDispatcher.this.send(request, reply);
+    }
+
+    @Override
+    public Reply reply() {
+      return reply;
+    }
+  }
+
+  private boolean send(Request request, Reply reply) throws IOException, InterruptedException {
+    try {
+      return send(request.slot(), reply);
+    } catch (UnsendableException e) {
+      failures.log(
+          "Cannot send the response to a " + request.api() + " request from " + caller.address(),
+          e);
+      return send(request.slot(), request.failure(ErrorCode.UNKNOWN_SERVER_ERROR));
+    }
+  }
+
+  private boolean send(ResponseSlot slot, Reply reply) throws IOException, InterruptedException {
+    return switch (reply) {
+      case Reply.Now(ApiMessage response, boolean isLast) ->
+          responses.send(slot, response) && !isLast;
+      case Reply.Later(Reply.Answer answer) ->
+          (burst.isAlone() && answer.awaitBriefly())
+              ? responses.send(slot, answer.await())
+              : responses.sendLater(slot, answer);
+      case Reply.Silent _ -> true;
+      case Reply.Close(String reason) -> close(reason);
+    };
+  }
+
+  private boolean close(String reason) {
+    notices.log(
+        caller.address().host() + " " + reason,
+        "Closed the connection from %s: %s".formatted(caller.address(), reason));
+    return false;
+  }
+}

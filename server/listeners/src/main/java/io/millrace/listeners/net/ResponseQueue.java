@@ -1,0 +1,329 @@
+package io.millrace.listeners.net;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.BrokenStateError;
+import io.millrace.host.Host;
+import io.millrace.host.Net;
+import io.millrace.listeners.request.Reply;
+import io.millrace.protocol.ApiMessage;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The outstanding replies of a connection, sent in the order of its requests.
+///
+/// While no reply is outstanding, the reading task writes a finished response itself. The first
+/// reply that has to be waited for starts a writing task, which then waits for and writes all
+/// replies until none is left. At most [#MAX_OWED] replies may be outstanding. Then the reading
+/// task waits, and the client has to read its responses before it is read from again.
+///
+/// The queue closes all responses, sent or not.
+final class ResponseQueue {
+  private static final Logger LOG = LoggerFactory.getLogger(ResponseQueue.class);
+
+  static final int MAX_OWED = 256;
+
+  private static final int MAX_PER_WRITE = 16;
+
+  /// The heap that finished responses may take while they wait for an unfinished one. The reading
+  /// task waits once they exceed it.
+  static final long MAX_OWED_BYTES = 1 << 20;
+
+  private final Net.Connection socket;
+  private final Host host;
+  private final TaskKind tasks;
+  private final Runnable onFailure;
+  private final ResponseWriter writer;
+
+  /// These two are used by the reading task only.
+  private final List<ResponseWriter.Encoded> corked = new ArrayList<>();
+
+  private boolean isCorked;
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+
+  @GuardedBy("lock")
+  private final ArrayDeque<Owed> owed = new ArrayDeque<>();
+
+  @GuardedBy("lock")
+  private boolean writerStarted;
+
+  @GuardedBy("lock")
+  private boolean abandoned;
+
+  @GuardedBy("lock")
+  private long owedBytes;
+
+  /// `onFailure` closes the connection when its responses cannot be sent.
+  ResponseQueue(
+      Net.Connection socket, Host host, TaskKind tasks, SendBuffers buffers, Runnable onFailure) {
+    this.socket = socket;
+    this.host = host;
+    this.tasks = tasks;
+    this.onFailure = onFailure;
+    this.writer = new ResponseWriter(socket, host.clock(), buffers);
+  }
+
+  /// Sends a finished response in request order. Returns false if the connection is closed.
+  ///
+  /// @throws UnsendableException if the response cannot be encoded; another may be sent in its
+  ///   place
+  boolean send(ResponseSlot slot, ApiMessage response) throws IOException, InterruptedException {
+    if (isIdle()) {
+      // Only the reading task, which runs this, adds replies. So no other task is writing now.
+      if (isCorked) {
+        corked.add(ResponseWriter.encode(slot, response));
+      } else {
+        writer.write(slot, response);
+      }
+      return true;
+    }
+    Finished finished = new Finished(ResponseWriter.encode(slot, response));
+    lock.lock();
+    try {
+      return enqueue(finished, finished.encoded.heapBytes());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Sends a response in request order once it is ready. Returns false if the connection is closed.
+  boolean sendLater(ResponseSlot slot, Reply.Answer answer)
+      throws IOException, InterruptedException {
+    try {
+      writer.writeAll(corked);
+    } catch (IOException | RuntimeException | Error e) {
+      answer.abandon();
+      throw e;
+    }
+    lock.lock();
+    try {
+      return enqueue(new Awaited(slot, answer), 0);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Collects the responses that the reading task would write, until [#uncork].
+  void cork() {
+    isCorked = true;
+  }
+
+  /// Sends the collected responses with one write.
+  void uncork() throws IOException {
+    isCorked = false;
+    writer.writeAll(corked);
+  }
+
+  /// Closes the collected responses, which will not be sent.
+  void dropCorked() {
+    corked.forEach(ResponseWriter.Encoded::close);
+    corked.clear();
+  }
+
+  /// Waits until no reply is outstanding.
+  void drain() throws InterruptedException {
+    lock.lock();
+    try {
+      while (!owed.isEmpty() && !abandoned) {
+        changed.await();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Drops all outstanding replies.
+  void abandon() {
+    lock.lock();
+    try {
+      if (abandoned) {
+        return;
+      }
+      abandoned = true;
+      owed.forEach(Owed::abandon);
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The time since the last response was sent, if none is outstanding.
+  long restNanos(long now) {
+    return isIdle() ? writer.restNanos(now) : 0;
+  }
+
+  /// Whether no reply is outstanding and the connection is open.
+  boolean isIdle() {
+    lock.lock();
+    try {
+      return owed.isEmpty() && !abandoned;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Whether the client has read nothing of a response for longer than `stallNanos`, or
+  /// `maxIdleNanos` if the response has records.
+  boolean isStalled(long now, long stallNanos, long maxIdleNanos) {
+    return writer.isStalled(now, stallNanos, maxIdleNanos);
+  }
+
+  @GuardedBy("lock")
+  private boolean enqueue(Owed reply, long heapBytes) throws InterruptedException {
+    boolean isOwed = false;
+    try {
+      while ((owed.size() >= MAX_OWED || owedBytes > MAX_OWED_BYTES) && !abandoned) {
+        changed.await();
+      }
+      isOwed = !abandoned && owed.add(reply);
+    } finally {
+      if (!isOwed) {
+        reply.abandon();
+      }
+    }
+    if (!isOwed) {
+      return false;
+    }
+    owedBytes += heapBytes;
+    if (!writerStarted) {
+      writerStarted = true;
+      tasks.start(host.tasks(), "responses to " + socket.remote(), this::writeAll);
+    } else {
+      changed.signalAll();
+    }
+    return true;
+  }
+
+  /// The writing task. It removes a reply from the queue only after sending it, so an empty queue
+  /// means that no write is in progress.
+  private void writeAll() throws InterruptedException {
+    try {
+      for (Owed next = first(); next != null; next = first()) {
+        writeFrom(next);
+      }
+
+    } catch (IOException e) {
+      LOG.debug("Cannot send responses to {}: {}", socket.remote(), e.toString());
+      onFailure.run();
+    } catch (BrokenStateError e) {
+      throw e;
+    } catch (RuntimeException | Error e) {
+      LOG.error("Closing the connection to {}, whose response failed", socket.remote(), e);
+      onFailure.run();
+    }
+  }
+
+  private @Nullable Owed first() throws InterruptedException {
+    lock.lock();
+    try {
+      while (owed.isEmpty() && !abandoned) {
+        changed.await();
+      }
+      return abandoned ? null : owed.peek();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Waits for the first response, and sends it together with those after it that are ready.
+  private void writeFrom(Owed first) throws IOException, InterruptedException {
+    List<ResponseWriter.Encoded> ready = new ArrayList<>();
+    int count = 0;
+    long heapBytes = 0;
+    try {
+      for (Owed next = first; next != null; next = readyAt(count)) {
+        switch (next) {
+          case Awaited awaited ->
+              ready.add(ResponseWriter.encode(awaited.slot, awaited.answer.await()));
+          case Finished finished -> {
+            ready.add(finished.take());
+            heapBytes += finished.encoded.heapBytes();
+          }
+        }
+        count++;
+      }
+      writer.writeAll(ready);
+    } finally {
+      ready.forEach(ResponseWriter.Encoded::close);
+    }
+    remove(count, heapBytes);
+  }
+
+  /// Returns the reply at an index of the queue if it needs no waiting; else null.
+  private @Nullable Owed readyAt(int index) {
+    Owed found = null;
+    lock.lock();
+    try {
+      if (index < Math.min(owed.size(), MAX_PER_WRITE) && !abandoned) {
+        Iterator<Owed> all = owed.iterator();
+        for (int i = 0; i <= index; i++) {
+          found = all.next();
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+    return found instanceof Awaited awaited && !awaited.answer.isReady() ? null : found;
+  }
+
+  private void remove(int count, long heapBytes) {
+    lock.lock();
+    try {
+      for (int i = 0; i < count; i++) {
+        owed.poll();
+      }
+      owedBytes -= heapBytes;
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// A response that waits for its turn.
+  private sealed interface Owed {
+    void abandon();
+  }
+
+  private record Awaited(ResponseSlot slot, Reply.Answer answer) implements Owed {
+    @Override
+    public void abandon() {
+      answer.abandon();
+    }
+  }
+
+  /// A finished response. Either the writing task sends it, or [#abandon] closes it, whichever
+  /// comes first.
+  private static final class Finished implements Owed {
+    private final ResponseWriter.Encoded encoded;
+    private final AtomicBoolean taken = new AtomicBoolean();
+
+    Finished(ResponseWriter.Encoded encoded) {
+      this.encoded = encoded;
+    }
+
+    ResponseWriter.Encoded take() throws IOException {
+      if (!taken.compareAndSet(false, true)) {
+        throw new ClosedChannelException();
+      }
+      return encoded;
+    }
+
+    @Override
+    public void abandon() {
+      if (taken.compareAndSet(false, true)) {
+        encoded.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,207 @@
+package io.millrace.listeners.net;
+
+import io.millrace.host.Clock;
+import io.millrace.host.Disk;
+import io.millrace.host.Net;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.MessageWriter;
+import io.millrace.protocol.RecordData;
+import io.millrace.protocol.message.ResponseHeader;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Encodes responses and writes them to a connection. Record batches in a log's file go from the
+/// file to the socket. A response is closed after it was sent, or could not be.
+///
+/// Used by one task at a time, except for [#isStalled] and [#restNanos].
+final class ResponseWriter {
+  /// The size of the pieces written to the socket. Each piece that the client reads counts as
+  /// progress. The size also bounds the off-heap memory into which the JDK copies each piece.
+  private static final int PIECE_BYTES = 128 * 1024;
+
+  private final Net.Connection socket;
+  private final MessageWriter writer = new MessageWriter().cutLongText();
+  private final Progress progress;
+  private final SendBuffers buffers;
+
+  /// Whether the current response has records that come from a file.
+  private volatile boolean hasRecords;
+
+  ResponseWriter(Net.Connection socket, Clock clock, SendBuffers buffers) {
+    this.buffers = buffers;
+    this.socket = socket;
+    this.progress = new Progress(clock);
+  }
+
+  /// Whether the client has read nothing of a response for longer than `stallNanos`.
+  ///
+  /// A consumer prefetches records before it processes the previous ones, and many read nothing
+  /// until they are done. Records that wait in their file take no memory, so they may wait for
+  /// `maxIdleNanos`. For encryption they must be copied, into memory that all connections share.
+  boolean isStalled(long now, long stallNanos, long maxIdleNanos) {
+    return progress.isStalled(
+        now, hasRecords && !socket.copiesFiles() ? Math.max(stallNanos, maxIdleNanos) : stallNanos);
+  }
+
+  /// The time since anything was sent.
+  long restNanos(long now) {
+    return progress.restNanos(now);
+  }
+
+  /// @throws UnsendableException if the response cannot be encoded; nothing was written then
+  void write(ResponseSlot slot, ApiMessage response) throws IOException {
+    try (response) {
+      encode(writer, slot, response);
+      send(writer.chunks());
+    } finally {
+      writer.reset(); // an idle connection holds on to nothing
+    }
+  }
+
+  /// A response that was encoded before its turn.
+  ///
+  /// @param heapBytes the heap that it takes until it is sent
+  record Encoded(ApiMessage response, List<MessageWriter.Chunk> chunks, long heapBytes)
+      implements Closeable {
+    @Override
+    public void close() {
+      response.close();
+    }
+  }
+
+  /// @throws UnsendableException as [#write]
+  static Encoded encode(ResponseSlot slot, ApiMessage response) {
+    MessageWriter own = new MessageWriter().cutLongText();
+    try {
+      encode(own, slot, response);
+    } catch (UnsendableException e) {
+      response.close();
+      throw e;
+    }
+    List<MessageWriter.Chunk> chunks = own.chunks();
+    long heapBytes = 0;
+    for (MessageWriter.Chunk chunk : chunks) {
+      heapBytes += chunk instanceof MessageWriter.Chunk.Bytes(ByteBuffer b) ? b.remaining() : 0;
+    }
+    return new Encoded(response, chunks, heapBytes);
+  }
+
+  void write(Encoded encoded) throws IOException {
+    try (encoded) {
+      send(encoded.chunks());
+    }
+  }
+
+  /// Writes responses together, and clears the list.
+  void writeAll(List<Encoded> responses) throws IOException {
+    if (responses.isEmpty()) {
+      return;
+    }
+    try {
+      List<MessageWriter.Chunk> chunks = new ArrayList<>();
+      for (Encoded encoded : responses) {
+        chunks.addAll(encoded.chunks());
+      }
+      send(chunks);
+    } finally {
+      responses.forEach(Encoded::close);
+      responses.clear();
+    }
+  }
+
+  private static void encode(MessageWriter writer, ResponseSlot slot, ApiMessage response) {
+    try {
+      writer.beginFrame();
+      ResponseHeader.builder()
+          .correlationId(slot.correlationId())
+          .build()
+          .write(writer, slot.headerVersion());
+      response.write(writer, slot.version());
+      writer.endFrame();
+    } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
+      throw new UnsendableException(e);
+    }
+  }
+
+  private void send(List<MessageWriter.Chunk> chunks) throws IOException {
+    hasRecords = false;
+    progress.begin();
+    Pieces pieces = new Pieces(buffers.take());
+    try {
+      for (MessageWriter.Chunk chunk : chunks) {
+        switch (chunk) {
+          case MessageWriter.Chunk.Bytes(ByteBuffer bytes) -> pieces.send(bytes.duplicate());
+          case MessageWriter.Chunk.Foreign(RecordData records) -> records.sendTo(pieces);
+        }
+      }
+      pieces.flush();
+    } finally {
+      buffers.release(pieces.joined);
+      progress.end();
+    }
+  }
+
+  /// Joins bytes into writes of the size of its buffer.
+  private final class Pieces implements RecordData.Sink {
+    private final ByteBuffer joined;
+
+    Pieces(ByteBuffer joined) {
+      this.joined = joined;
+    }
+
+    @Override
+    public void send(ByteBuffer bytes) throws IOException {
+      while (bytes.hasRemaining()) {
+        int count = Math.min(bytes.remaining(), space());
+        joined
+            .put(joined.position(), bytes, bytes.position(), count)
+            .position(joined.position() + count);
+        bytes.position(bytes.position() + count);
+      }
+    }
+
+    @Override
+    public void copy(Disk.File file, long position, long count) throws IOException {
+      hasRecords = true;
+      for (long done = 0; done < count; ) {
+        int size = (int) Math.min(count - done, space());
+        file.read(joined.limit(joined.position() + size), position + done);
+        if (joined.hasRemaining()) {
+          throw new EOFException(file + " ends before byte " + (position + done + size));
+        }
+        joined.limit(joined.capacity());
+        done += size;
+      }
+    }
+
+    private int space() throws IOException {
+      if (!joined.hasRemaining()) {
+        flush();
+      }
+      return joined.remaining();
+    }
+
+    @Override
+    public void send(Disk.File file, long position, long count) throws IOException {
+      hasRecords = true;
+      flush();
+      long end = position + count;
+      for (long next = position; next < end; next += PIECE_BYTES) {
+        socket.send(file, next, Math.min(PIECE_BYTES, end - next));
+        progress.begin();
+      }
+    }
+
+    void flush() throws IOException {
+      if (joined.position() > 0) {
+        socket.write(joined.flip());
+        joined.clear();
+        progress.begin();
+      }
+    }
+  }
+}

@@ -1,0 +1,343 @@
+package io.millrace.listeners.net;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Host;
+import io.millrace.host.Net;
+import io.millrace.host.StopSignal;
+import io.millrace.host.Tasks;
+import io.millrace.listeners.login.AuthenticationSession;
+import io.millrace.listeners.login.ListenerAuthenticator;
+import io.millrace.listeners.login.Principal;
+import io.millrace.listeners.request.ApiRegistry;
+import io.millrace.listeners.request.Notices;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Accepts the connections of all listeners, within [ConnectionLimits], and closes those that make
+/// no progress.
+public final class SocketServer {
+  private static final Logger LOG = LoggerFactory.getLogger(SocketServer.class);
+
+  /// The time between two checks of the connections.
+  private static final Duration INSPECTION = Duration.ofSeconds(1);
+
+  /// The pause before the next accept when the process has no file descriptors left.
+  private static final Duration ACCEPT_RETRY = Duration.ofMillis(100);
+
+  /// The number of connections that get threads of their own, which saves a third of the CPU time
+  /// of a request. With more connections, each is less busy and threads would cost memory.
+  private static final int DEDICATED_CONNECTIONS = 32;
+
+  private final Host host;
+  private final ConnectionLimits limits;
+  private final ConnectionThrottle throttle;
+  private final RequestFailures failures = new RequestFailures();
+  private final ClientConnection.Shared shared;
+
+  private final List<Net.Listener> listeners = new ArrayList<>();
+  private final List<Tasks.Task> acceptors = new ArrayList<>();
+
+  /// Signalled before the connections are closed: none is accepted afterwards.
+  private final StopSignal stop;
+
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private final Map<ClientConnection, Served> connections = new LinkedHashMap<>();
+
+  /// Notified of the number of connections whenever it changes.
+  private volatile IntConsumer onCount = _ -> {};
+
+  @GuardedBy("lock")
+  private final Admission admission;
+
+  private record Served(String listener, Tasks.Task task) {}
+
+  /// Decides how long a new connection to a listener must wait.
+  @FunctionalInterface
+  public interface ConnectionThrottle {
+    /// Means "close the connection". It is longer than any real wait.
+    Duration REFUSED = Duration.ofDays(365);
+
+    Duration pauseFor(String listener, String address);
+  }
+
+  public SocketServer(
+      Host host, ConnectionLimits limits, RequestMemory memory, ConnectionThrottle throttle) {
+    this.throttle = throttle;
+    this.host = host;
+    this.limits = limits;
+    this.stop = new StopSignal(host.clock());
+    this.admission =
+        new Admission(limits.admission(), Admission.addresses(host.net(), limits.admission()));
+    LargeRequests large = new LargeRequests(host.clock(), Runtime.getRuntime().maxMemory());
+    this.shared =
+        new ClientConnection.Shared(
+            memory,
+            new ReadBuffers(),
+            new SendBuffers(),
+            large,
+            failures,
+            new Notices(host.clock()));
+  }
+
+  /// Sets how many connections the node has descriptors and memory for, whatever the settings
+  /// allow.
+  ///
+  /// @param onCount is notified of the number of connections whenever it changes
+  public void limitTo(ConnectionCapacity capacity, IntConsumer onCount) {
+    this.onCount = onCount;
+    lock.lock();
+    try {
+      admission.setCapacity(capacity);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Closes the connections of a listener.
+  public void closeAll(String listener) {
+    List<ClientConnection> open = new ArrayList<>();
+    lock.lock();
+    try {
+      connections.forEach(
+          (connection, served) -> {
+            if (served.listener().equals(listener)) {
+              open.add(connection);
+            }
+          });
+    } finally {
+      lock.unlock();
+    }
+    ClientConnection.dismiss(open);
+  }
+
+  /// Changes the limits of connections. Existing connections stay.
+  public void limitConnections(AdmissionLimits changed) {
+    lock.lock();
+    try {
+      if (admission.limit(changed)) {
+        return;
+      }
+    } finally {
+      lock.unlock();
+    }
+    Map<String, Integer> maxByAddress = Admission.addresses(host.net(), changed);
+    lock.lock();
+    try {
+      admission.limit(changed, maxByAddress);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The number of connections of each listener that has some.
+  public SortedMap<String, Integer> connectionCounts() {
+    lock.lock();
+    try {
+      return admission.counts();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Starts accepting connections on a listener, under its configured name.
+  ///
+  /// @param logins authenticates its clients
+  public void serve(
+      String name, Net.Listener listener, ListenerAuthenticator logins, ApiRegistry apis) {
+    listeners.add(listener);
+    if (acceptors.isEmpty()) {
+      acceptors.add(host.tasks().start("connection inspector", this::inspect));
+    }
+    acceptors.add(
+        host.tasks()
+            .start(
+                "acceptor " + name,
+                () -> accept(listener, new ListenerContext(name, logins::open, apis, true))));
+  }
+
+  /// Stops accepting, closes every connection and waits for their tasks to end.
+  public void stop() throws InterruptedException {
+    List<ClientConnection> open;
+    List<Tasks.Task> tasks;
+    stop.give();
+    lock.lock();
+    try {
+      open = new ArrayList<>(connections.keySet());
+      tasks = connections.values().stream().map(Served::task).toList();
+    } finally {
+      lock.unlock();
+    }
+    listeners.forEach(SocketServer::closeQuietly);
+    ClientConnection.dismiss(open);
+    for (Tasks.Task task : tasks) {
+      task.join();
+    }
+    for (Tasks.Task task : acceptors) {
+      task.join();
+    }
+  }
+
+  /// The name, authentication and APIs that all connections of a listener share.
+  ///
+  /// @param hasSockets whether threads of their own would speed its connections up
+  private record ListenerContext(
+      String name,
+      Supplier<AuthenticationSession> sessions,
+      ApiRegistry apis,
+      boolean hasSockets) {}
+
+  /// Serves a connection within this process, as if `user` had authenticated on it at a listener.
+  public void adopt(String listener, Net.Connection connection, Principal user, ApiRegistry apis)
+      throws IOException {
+    admit(
+        connection,
+        new ListenerContext(listener, () -> AuthenticationSession.of(user), apis, false));
+  }
+
+  private void accept(Net.Listener listener, ListenerContext entrance) throws InterruptedException {
+    while (true) {
+      try {
+        Net.Connection socket = listener.accept();
+        try {
+          admit(socket, entrance);
+        } catch (OutOfMemoryError e) {
+          // Memory or threads are used up. Existing connections continue.
+          failures.log("Refused a connection from " + socket.remote(), e);
+          socket.close();
+          host.clock().sleep(ACCEPT_RETRY);
+        }
+      } catch (ClosedChannelException e) {
+        return;
+      } catch (IOException e) {
+        LOG.warn("Cannot accept a connection on {}: {}", listener.endpoint(), e.getMessage());
+        host.clock().sleep(ACCEPT_RETRY);
+      }
+    }
+  }
+
+  private void admit(Net.Connection socket, ListenerContext entrance) throws IOException {
+    String name = entrance.name();
+    Optional<String> refusal;
+    lock.lock();
+    try {
+      refusal =
+          stop.isGiven()
+              ? Optional.of("the broker stops")
+              : admission.enter(name, socket.remote().host());
+      if (refusal.isEmpty()) {
+        serve(socket, entrance);
+      }
+    } catch (OutOfMemoryError e) {
+      admission.leave(name, socket.remote().host());
+      throw e;
+    } finally {
+      lock.unlock();
+    }
+    if (refusal.isPresent()) {
+      shared
+          .notices()
+          .log(
+              name + " " + socket.remote().host(),
+              "Refused a connection from %s: %s".formatted(socket.remote(), refusal.get()));
+      socket.close();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void serve(Net.Connection socket, ListenerContext entrance) {
+    String name = entrance.name();
+    TaskKind kind =
+        entrance.hasSockets() && connections.size() < DEDICATED_CONNECTIONS
+            ? TaskKind.DEDICATED
+            : TaskKind.VIRTUAL;
+    ClientConnection connection =
+        new ClientConnection(
+            socket,
+            host,
+            kind,
+            name,
+            entrance.apis(),
+            entrance.sessions().get(),
+            shared,
+            limits.maxRequestBytes(name));
+    Duration pause = throttle.pauseFor(name, socket.remote().host());
+    if (pause.equals(ConnectionThrottle.REFUSED)) {
+      connection.close();
+    } else if (!pause.isZero()) {
+      connection.pauseFor(pause);
+    }
+    Tasks.Task task =
+        kind.start(
+            host.tasks(),
+            "requests of " + socket.remote(),
+            () -> serveUntilClosed(connection, name));
+    connections.put(connection, new Served(name, task));
+    onCount.accept(connections.size());
+  }
+
+  private void serveUntilClosed(ClientConnection connection, String name)
+      throws InterruptedException {
+    try {
+      connection.run();
+    } finally {
+      lock.lock();
+      try {
+        connections.remove(connection);
+        onCount.accept(connections.size());
+        admission.leave(name, connection.remote().host());
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  /// Closes connections without progress. Runs as a task.
+  private void inspect() throws InterruptedException {
+    while (!stop.await(INSPECTION)) {
+      lock.lock();
+      try {
+        closeOverdue();
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  @GuardedBy("lock")
+  private void closeOverdue() {
+    long now = host.clock().nanos();
+    // Unlike Duration.toNanos, this saturates instead of overflowing.
+    long maxIdle = TimeUnit.NANOSECONDS.convert(limits.maxIdle());
+    long stall = TimeUnit.NANOSECONDS.convert(limits.stall());
+    for (ClientConnection connection : connections.keySet()) {
+      Optional<String> reason = connection.overdue(now, maxIdle, stall);
+      if (reason.isPresent()) {
+        LOG.info("Closed the connection from {}: {}", connection.remote(), reason.get());
+        connection.close();
+      }
+    }
+  }
+
+  private static void closeQuietly(Net.Listener listener) {
+    try {
+      listener.close();
+    } catch (IOException e) {
+      LOG.warn("Cannot close the listener on {}: {}", listener.endpoint(), e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.millrace.listeners.pages;
+
+import io.millrace.config.PrincipalMappingRules;
+import io.millrace.http.Authenticator;
+import io.millrace.http.HttpError;
+import io.millrace.http.HttpReply;
+import io.millrace.http.HttpRequest;
+import io.millrace.listeners.login.Principal;
+import io.millrace.listeners.tunnel.Tunnels;
+import io.millrace.metadata.config.BrokerKeys;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Authenticates HTTP requests as users of the cluster.
+public final class WebUsers {
+
+  /// The rules of the node.
+  ///
+  /// @param admitsLocal whether anonymous requests are admitted at loopback addresses
+  /// @param names maps a certificate to a user
+  public record Rules(
+      boolean admitsLocal, boolean admitsAll, boolean requiresTls, PrincipalMappingRules names) {}
+
+  private final Rules rules;
+  private final WebPasswords passwords;
+  private final Tunnels tunnels;
+
+  public WebUsers(Rules rules, WebPasswords passwords, Tunnels tunnels) {
+    this.rules = rules;
+    this.passwords = passwords;
+    this.tunnels = tunnels;
+  }
+
+  /// A user as it has authenticated.
+  ///
+  /// @param proof null if it has used no password
+  record User(WebUsers all, Principal principal, WebPasswords.@Nullable Proof proof)
+      implements Authenticator.Identity {
+    @Override
+    public Optional<String> user() {
+      return principal.equals(Principal.ANONYMOUS)
+          ? Optional.empty()
+          : Optional.of(principal.name());
+    }
+
+    @Override
+    public boolean isValid() {
+      return proof == null || all.passwords.isValid(proof);
+    }
+
+    @Override
+    public Authenticator.Tunnel tunnel(String address) {
+      return all.tunnels.of(principal, address);
+    }
+  }
+
+  User identify(HttpRequest request) throws InterruptedException {
+    String header = request.header("authorization");
+    if (!header.isEmpty()) {
+      BasicCredentials given =
+          BasicCredentials.of(header)
+              .orElseThrow(
+                  () ->
+                      unauthorized(
+                          "The Authorization header must be Basic, with the name and password of a user."));
+      return signIn(request, given.user(), given.password());
+    }
+    Optional<java.security.Principal> certificate = request.sender().certificate();
+    if (certificate.isPresent()) {
+      return new User(this, Principal.user(rules.names.user(certificate.get().getName())), null);
+    }
+    boolean isLocal = rules.admitsLocal && request.sender().entrance().isLocal();
+    if (rules.admitsAll || (isLocal && request.namesLocalHost())) {
+      return new User(this, Principal.ANONYMOUS, null);
+    }
+    String wayOut =
+        "Authenticate as a user of the cluster, or set "
+            + BrokerKeys.HTTP_ANONYMOUS_ACCESS
+            + "=all.";
+    throw isLocal
+        ? new HttpError(
+            HttpReply.FORBIDDEN,
+            "Without authentication, this address must be called localhost. " + wayOut)
+        : unauthorized("This address admits no anonymous requests. " + wayOut);
+  }
+
+  User signIn(HttpRequest request, String name, String password) throws InterruptedException {
+    HttpRequest.Entrance entrance = request.sender().entrance();
+    if (rules.requiresTls && !entrance.isEncrypted() && !entrance.isLocal()) {
+      throw new HttpError(
+          HttpReply.FORBIDDEN,
+          "Passwords need TLS. Use an https address of %s, or set %s=false behind a proxy that ends TLS."
+              .formatted(BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_PASSWORDS_REQUIRE_TLS));
+    }
+    return passwords
+        .check(request.sender().host(), name, password)
+        .filter(WebPasswords.Proof::isOfListener)
+        .map(proof -> new User(this, Principal.user(name), proof))
+        .orElseThrow(() -> unauthorized("The user name or the password is wrong."));
+  }
+
+  private static HttpError unauthorized(String message) {
+    return new HttpError(HttpReply.UNAUTHORIZED, message)
+        .with("WWW-Authenticate", BasicCredentials.CHALLENGE);
+  }
+}

@@ -1,0 +1,139 @@
+package io.millrace.listeners.login;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.config.KeySource;
+import io.millrace.config.OAuthSettings;
+import io.millrace.host.Deadline;
+import io.millrace.security.tls.TlsSettings;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwk.JsonWebKeySet;
+import org.jose4j.jwk.RsaJsonWebKey;
+import org.jose4j.jwk.RsaJwkGenerator;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.lang.JoseException;
+import org.junit.jupiter.api.Test;
+
+class TokensTest {
+  private static String token(RsaJsonWebKey key, long endMs) throws IOException {
+    JwtClaims claims = new JwtClaims();
+    claims.setSubject("alice");
+    claims.setExpirationTime(NumericDate.fromMilliseconds(endMs));
+    JsonWebSignature signature = new JsonWebSignature();
+    signature.setPayload(claims.toJson());
+    signature.setKey(key.getPrivateKey());
+    signature.setAlgorithmHeaderValue("RS256");
+    try {
+      return signature.getCompactSerialization();
+    } catch (JoseException e) {
+      throw new IOException(e);
+    }
+  }
+
+  private static String answer(RsaJsonWebKey... keys) {
+    return new JsonWebKeySet(keys).toJson(JsonWebKey.OutputControlLevel.PUBLIC_ONLY);
+  }
+
+  private interface Logins {
+    void run(SimulatedHost host, OAuthVerifier tokens, FakeIssuer issuer)
+        throws IOException, InterruptedException;
+  }
+
+  private static void simulate(Logins logins) {
+    try (Simulation simulation = new Simulation(1)) {
+      SimulatedHost host = simulation.host("broker");
+      FakeIssuer issuer = new FakeIssuer(host.clock());
+      OAuthVerifier tokens =
+          new OAuthVerifier(
+              host.withHttp(issuer),
+              new OAuthSettings(
+                  new KeySource(
+                      URI.create("http://site:8080/keys"),
+                      TlsSettings.client(),
+                      Duration.ofHours(1),
+                      Duration.ofMillis(100),
+                      Duration.ofSeconds(10)),
+                  Optional.empty(),
+                  List.of(),
+                  "sub",
+                  30));
+      simulation.run(
+          host,
+          "logins",
+          () -> {
+            tokens.keys().start();
+            logins.run(host, tokens, issuer);
+            tokens.keys().stop();
+          });
+    }
+  }
+
+  /// The issuer has stopped responding when its keys are due for a refresh.
+  @Test
+  void nobodyWaitsForKeysThatAreKnown() throws Exception {
+    RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
+    simulate(
+        (host, tokens, issuer) -> {
+          String token = token(key, host.clock().wallMs() + Duration.ofDays(1).toMillis());
+          issuer.answerWith(200, answer(key));
+          assertThat(tokens.verify(token).user()).isEqualTo("alice");
+          issuer.hang();
+          host.clock().sleep(Duration.ofHours(2));
+          for (int i = 0; i < 5; i++) {
+            Deadline soon = host.clock().deadlineIn(Duration.ofSeconds(1));
+            assertThat(tokens.verify(token).user()).isEqualTo("alice");
+            assertThat(host.clock().isPast(soon)).isFalse();
+            host.clock().sleep(Duration.ofSeconds(6));
+          }
+        });
+  }
+
+  @Test
+  void aKeyThatIsNewIsFoundWithTheFirstLogin() throws Exception {
+    RsaJsonWebKey old = RsaJwkGenerator.generateJwk(2048);
+    old.setKeyId("old");
+    RsaJsonWebKey next = RsaJwkGenerator.generateJwk(2048);
+    next.setKeyId("new");
+    simulate(
+        (host, tokens, issuer) -> {
+          long end = host.clock().wallMs() + Duration.ofDays(1).toMillis();
+          issuer.answerWith(200, answer(old));
+          assertThat(tokens.verify(token(old, end)).user()).isEqualTo("alice");
+          issuer.answerWith(200, answer(next));
+          host.clock().sleep(Duration.ofHours(2));
+          assertThat(tokens.verify(token(next, end)).user()).isEqualTo("alice");
+        });
+  }
+
+  /// No client authenticates in between, and the issuer fails on the first request.
+  @Test
+  void aWithdrawnKeyEnds() throws Exception {
+    RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
+    RsaJsonWebKey other = RsaJwkGenerator.generateJwk(2048);
+    simulate(
+        (host, tokens, issuer) -> {
+          String token = token(key, host.clock().wallMs() + Duration.ofDays(1).toMillis());
+          issuer.answerWith(200, answer(key));
+          assertThat(tokens.verify(token).user()).isEqualTo("alice");
+          host.clock().sleep(Duration.ofSeconds(1));
+          issuer.answerWith(503, "");
+          host.clock().sleep(Duration.ofMinutes(61));
+          assertThat(issuer.requests()).hasSizeBetween(8, 16);
+          issuer.answerWith(200, answer(other));
+          host.clock().sleep(Duration.ofSeconds(11));
+          assertThatThrownBy(() -> tokens.verify(token))
+              .hasMessageStartingWith("a token that is not valid")
+              .hasMessageNotContaining(token.substring(token.lastIndexOf('.')));
+        });
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.listeners.login;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,234 @@
+package io.millrace.listeners.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.host.Disk;
+import io.millrace.host.Host;
+import io.millrace.host.Net;
+import io.millrace.host.jdk.JdkHost;
+import io.millrace.listeners.request.Reply;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.RecordData;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.ShareFetchResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Every response is closed once, whatever happens to it: the records that it carries may hold
+/// files open.
+@Timeout(60)
+final class ResponseQueueTest {
+  private static final ResponseSlot SLOT = new ResponseSlot(1, (short) 1, (short) 17);
+
+  private static final ResponseSlot UNKNOWN_VERSION = new ResponseSlot(1, (short) 1, (short) 99);
+
+  private final Host host = new JdkHost((_, _) -> {});
+  private final Client client = new Client();
+  private final ResponseQueue queue =
+      new ResponseQueue(client, host, TaskKind.VIRTUAL, new SendBuffers(), client::close);
+
+  /// Takes responses until it is gone.
+  private static final class Client implements Net.Connection {
+    private final AtomicInteger taken = new AtomicInteger();
+    private volatile boolean isGone;
+
+    @Override
+    public Net.Endpoint remote() {
+      return new Net.Endpoint("client", 0);
+    }
+
+    @Override
+    public int read(ByteBuffer target) {
+      return -1;
+    }
+
+    @Override
+    public void write(ByteBuffer... sources) throws IOException {
+      if (isGone) {
+        throw new IOException("the client is gone");
+      }
+      taken.incrementAndGet();
+    }
+
+    @Override
+    public void send(Disk.File file, long position, long count) {
+      throw new UnsupportedOperationException("no records of these tests are in a file");
+    }
+
+    @Override
+    public void close() {
+      isGone = true;
+    }
+  }
+
+  /// Records that count how often they are closed.
+  private static final class Records implements RecordData {
+    @Override
+    public void sendTo(Sink sink) {
+      throw new UnsupportedOperationException("these records have no bytes");
+    }
+
+    final AtomicInteger closed = new AtomicInteger();
+
+    @Override
+    public int sizeInBytes() {
+      return 0;
+    }
+
+    @Override
+    public void close() {
+      closed.incrementAndGet();
+    }
+  }
+
+  private static ApiMessage fetched(RecordData records) {
+    return FetchResponse.builder()
+        .responses(
+            List.of(
+                FetchResponse.FetchableTopicResponse.builder()
+                    .partitions(
+                        List.of(FetchResponse.PartitionData.builder().records(records).build()))
+                    .build()))
+        .build();
+  }
+
+  /// A response that is ready when the test says so.
+  private static final class Awaited implements Reply.Answer {
+    final CountDownLatch isAwaited = new CountDownLatch(1);
+    final CountDownLatch isThere = new CountDownLatch(1);
+    private final ApiMessage response;
+
+    Awaited(ApiMessage response) {
+      this.response = response;
+    }
+
+    @Override
+    public ApiMessage await() throws InterruptedException {
+      isAwaited.countDown();
+      isThere.await();
+      return response;
+    }
+  }
+
+  @Test
+  void aResponseThatWasSentIsClosed() throws Exception {
+    Records records = new Records();
+    assertThat(queue.send(SLOT, fetched(records))).isTrue();
+    assertThat(client.taken).hasPositiveValue();
+    assertThat(records.closed).hasValue(1);
+  }
+
+  @Test
+  void theApiMakesNoDifference() throws Exception {
+    Records records = new Records();
+    queue.send(
+        new ResponseSlot(1, (short) 1, ShareFetchResponse.HIGHEST_VERSION),
+        ShareFetchResponse.builder()
+            .responses(
+                List.of(
+                    ShareFetchResponse.ShareFetchableTopicResponse.builder()
+                        .partitions(
+                            List.of(
+                                ShareFetchResponse.PartitionData.builder()
+                                    .records(records)
+                                    .build()))
+                        .build()))
+            .build());
+    assertThat(records.closed).hasValue(1);
+  }
+
+  @Test
+  void aResponseThatTheClientDoesNotTakeIsClosed() {
+    client.close();
+    Records records = new Records();
+    assertThatThrownBy(() -> queue.send(SLOT, fetched(records))).isInstanceOf(IOException.class);
+    assertThat(records.closed).hasValue(1);
+  }
+
+  @Test
+  void aResponseThatCannotBeEncodedIsClosed() throws Exception {
+    Records records = new Records();
+    assertThatThrownBy(() -> queue.send(UNKNOWN_VERSION, fetched(records)))
+        .isInstanceOf(UnsendableException.class);
+    Records later = new Records();
+    Awaited first = new Awaited(fetched(new Records()));
+    queue.sendLater(SLOT, first);
+    assertThatThrownBy(() -> queue.send(UNKNOWN_VERSION, fetched(later)))
+        .isInstanceOf(UnsendableException.class);
+    first.isThere.countDown();
+    queue.drain();
+    assertThat(List.of(records.closed.get(), later.closed.get())).containsExactly(1, 1);
+  }
+
+  @Test
+  void responsesThatHadToWaitAreClosed() throws Exception {
+    Records awaited = new Records();
+    Records finished = new Records();
+    Awaited first = new Awaited(fetched(awaited));
+    queue.sendLater(SLOT, first);
+    queue.send(SLOT, fetched(finished));
+    assertThat(finished.closed).hasValue(0);
+    first.isThere.countDown();
+    queue.drain();
+    assertThat(List.of(awaited.closed.get(), finished.closed.get())).containsExactly(1, 1);
+  }
+
+  @Test
+  void responsesThatAClientLeavesBehindAreClosed() throws Exception {
+    Records awaited = new Records();
+    Records finished = new Records();
+    Records late = new Records();
+    CountDownLatch isClosed = new CountDownLatch(1);
+    Awaited first =
+        new Awaited(
+            fetched(
+                new RecordData() {
+                  @Override
+                  public void sendTo(Sink sink) {
+                    throw new UnsupportedOperationException("these records have no bytes");
+                  }
+
+                  @Override
+                  public int sizeInBytes() {
+                    return 0;
+                  }
+
+                  @Override
+                  public void close() {
+                    awaited.close();
+                    isClosed.countDown();
+                  }
+                }));
+    queue.sendLater(SLOT, first);
+    first.isAwaited.await();
+    queue.send(SLOT, fetched(finished));
+    client.close();
+    queue.abandon();
+    assertThat(queue.send(SLOT, fetched(late))).isFalse();
+    assertThat(List.of(finished.closed.get(), late.closed.get())).containsExactly(1, 1);
+    first.isThere.countDown();
+    isClosed.await();
+    assertThat(awaited.closed).hasValue(1);
+  }
+
+  @Test
+  void aResponseThatFindsNoRoomIsClosed() throws Exception {
+    Awaited first = new Awaited(fetched(new Records()));
+    for (int i = 0; i < ResponseQueue.MAX_OWED; i++) {
+      queue.sendLater(SLOT, first);
+    }
+    Records records = new Records();
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(() -> queue.send(SLOT, fetched(records)))
+        .isInstanceOf(InterruptedException.class);
+    assertThat(records.closed).hasValue(1);
+    queue.abandon();
+    first.isThere.countDown();
+  }
+}

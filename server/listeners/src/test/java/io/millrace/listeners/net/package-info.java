@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.listeners.net;
+
+import org.jspecify.annotations.NullMarked;

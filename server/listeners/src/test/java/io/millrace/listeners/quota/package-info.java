@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.listeners.quota;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,23 @@
+package io.millrace.main;
+
+import io.millrace.broker.Feature;
+import io.millrace.observe.Observability;
+import io.millrace.queue.Queues;
+import io.millrace.registry.node.SchemaRegistry;
+import io.millrace.tiering.node.Tiering;
+import io.millrace.undelete.Undelete;
+import java.util.List;
+
+/// What a node has beyond its core.
+public final class AllFeatures {
+  /// In the order in which their parts start.
+  public static final List<Feature> LIST =
+      List.of(
+          new Queues(), // share groups
+          new SchemaRegistry(), // schemas and the validation of records
+          new Tiering(), // tiered topics and the backup
+          new Undelete(), // the trash
+          new Observability()); // history, audit and pushed metrics
+
+  private AllFeatures() {}
+}

@@ -1,0 +1,5 @@
+/// The audit topic, which records denied operations.
+@NullMarked
+package io.millrace.observe.audit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.observe.audit;
+
+import org.jspecify.annotations.NullMarked;

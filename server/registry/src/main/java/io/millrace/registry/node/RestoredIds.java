@@ -1,0 +1,36 @@
+package io.millrace.registry.node;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.registry.state.IdFloor;
+import io.millrace.registry.state.RegistryState;
+import io.millrace.registry.state.StoreRecord;
+import java.util.Optional;
+
+/// Makes the registry skip the IDs that were given after the time of a restored backup. A restore
+/// writes only metadata, so the first change after it stores the new [IdFloor].
+final class RestoredIds {
+  /// A restored log skips about this many offsets for each cluster that it has continued in.
+  private static final double SKIPPED_OFFSETS = 1e9;
+
+  private RestoredIds() {}
+
+  /// Returns the record that has to precede a change; empty if the state has the floor it needs.
+  static Optional<StoreRecord> floorFor(RegistryState state, ClusterImage image, Topic topic) {
+    PartitionArchive.Restored restored =
+        image.archive().of(topic.id(), RegistryTopic.PARTITION).restored();
+    int sources = image.archive().state().sources().size();
+    if (restored.end() >= 0 && restored.nextOffset() != state.floor().restore()) {
+      // A restore to a time before an earlier restore has to skip the IDs of both.
+      long clusters =
+          Math.max(1, Math.round((restored.nextOffset() - restored.end()) / SKIPPED_OFFSETS));
+      return Optional.of(StoreRecord.floor(IdFloor.after(state, restored.nextOffset(), clusters)));
+    }
+    // The first schema may have been registered after the restored time.
+    boolean isNew = state.ids().isEmpty() && state.floor().equals(IdFloor.NONE);
+    return isNew && sources > 0
+        ? Optional.of(StoreRecord.floor(IdFloor.after(state, 0, sources)))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,198 @@
+package io.millrace.tiering.node;
+
+import io.millrace.broker.BrokerServices;
+import io.millrace.broker.replicas.ReplicaHook;
+import io.millrace.cluster.Node;
+import io.millrace.cluster.Part;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.config.StoreSetting;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import io.millrace.host.Tasks;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.route.Guard;
+import io.millrace.listeners.route.Route;
+import io.millrace.metadata.Partition;
+import io.millrace.metadata.SharedSettings;
+import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.replication.Replica;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.tiering.Catalog;
+import io.millrace.tiering.TieringSettings;
+import io.millrace.tiering.backup.Custodian;
+import io.millrace.tiering.bucket.Buckets;
+import io.millrace.tiering.read.Downloads;
+import io.millrace.tiering.read.RemoteLogs;
+import io.millrace.tiering.read.Seeding;
+import io.millrace.tiering.restore.Restore;
+import io.millrace.tiering.upload.Archiver;
+import io.millrace.tiering.upload.LocalRetention;
+import io.millrace.tiering.upload.Site;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Tiered storage and the backup. Without a store it runs no task, but replicas still know of
+/// records that are in one, so that a node which has lost its address does not hide them.
+final class ArchivePart implements Part, ReplicaHook {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchivePart.class);
+
+  private final Site site;
+  private final Buckets buckets;
+  private final RemoteLogs remoteLogs;
+  private final Seeding seeding;
+  private final Archiver archiver;
+  private final Custodian custodian;
+  private final List<Route<?>> routes;
+  private final List<Tasks.Task> tasks = new ArrayList<>();
+  private final AtomicBoolean isRetryAnnounced = new AtomicBoolean();
+
+  /// Work that is repeated. Returns when it is due again.
+  private interface Round {
+    Deadline run() throws InterruptedException;
+  }
+
+  ArchivePart(BrokerServices broker) {
+    Node node = broker.node();
+    Host host = node.host();
+    ClusterMetadata metadata = broker.metadata();
+    Catalog catalog =
+        new ControllerCatalog(
+            node.id(), broker::brokerEpoch, metadata, broker.controller().channel(), host.clock());
+    TieringSettings settings =
+        new TieringSettings(
+            StoreSetting.of(node.config()),
+            () -> node.settings().effective(metadata.committed()),
+            node.config().fetch().storeCacheBytes());
+    buckets = new Buckets(host, settings.address(), () -> metadata.committed().archive());
+    site =
+        new Site(
+            host,
+            node.id(),
+            catalog,
+            settings,
+            topic -> node.settings().topic(metadata.committed(), topic),
+            broker.partitions(),
+            new Downloads(host, buckets, settings));
+    remoteLogs = new RemoteLogs(catalog, site.downloads(), settings, site.topics());
+    seeding =
+        new Seeding(
+            catalog,
+            site.downloads(),
+            () -> {
+              if (!isRetryAnnounced.getAndSet(true)) {
+                broker.announceAgain();
+              }
+            });
+    archiver = new Archiver(site, broker.transactions()::settledMs);
+    custodian = new Custodian(site.ownership(), settings);
+    Restore restore =
+        new Restore(
+            host,
+            catalog,
+            settings,
+            image -> SharedSettings.ofAllBrokers(node.config().settings(), image),
+            Set.of(node.config().settings().get(BrokerKeys.ACCESS_AUDIT_TOPIC)));
+    routes =
+        List.of(
+            new Route<>(
+                new DescribeArchiveHandler(
+                    node.id(), metadata, settings, this::problems, host.clock()),
+                Guard.cluster(Operation.DESCRIBE)),
+            // Those who may alter the cluster can give themselves every other right anyway.
+            new Route<>(new RestoreClusterHandler(restore), Guard.cluster(Operation.ALTER)),
+            new Route<>(
+                new SkipLostRecordsHandler(archiver.losses()), Guard.cluster(Operation.ALTER)));
+  }
+
+  /// A download that ends later announces another image.
+  @Override
+  public void beforeImage() {
+    isRetryAnnounced.set(false);
+  }
+
+  @Override
+  public void attach(PartitionLog log) {
+    remoteLogs.attach(log);
+  }
+
+  @Override
+  public boolean tryPrepareLeader(Replica replica, Partition placement) throws IOException {
+    return seeding.tryPrepare(replica, placement);
+  }
+
+  private List<String> problems() {
+    List<String> problems = new ArrayList<>(custodian.problems());
+    if (!archiver.problem().isEmpty()) {
+      problems.add(archiver.problem());
+    }
+    return problems;
+  }
+
+  @Override
+  public List<Route<?>> routes() {
+    return routes;
+  }
+
+  @Override
+  public List<MetricSource> metrics() {
+    return site.settings().address().isEmpty()
+        ? List.of()
+        : List.of(new ArchiveMetrics(site, archiver, buckets.traffic()));
+  }
+
+  @Override
+  public void start() {
+    if (site.settings().address().isEmpty()) {
+      if (site.settings().broker().get().get(BrokerKeys.REMOTE_LOG_STORAGE_SYSTEM_ENABLE)) {
+        LOG.warn(
+            "Tiered topics stay on local disks: the nodes of a cluster need a store that they share. Set remote.storage.url");
+      }
+      return;
+    }
+    LocalRetention retention = new LocalRetention(site, archiver::reliableEnd);
+    // Copying and checksums would hold a carrier thread that connections need.
+    tasks.add(site.host().tasks().startDedicated("archiver", () -> repeat(archiver::runRound)));
+    tasks.add(site.host().tasks().startDedicated("manifests", () -> repeat(custodian::save)));
+    tasks.add(site.host().tasks().startDedicated("sweeper", () -> repeat(custodian::sweep)));
+    tasks.add(
+        site.host().tasks().startDedicated("store check", () -> repeat(archiver.losses()::check)));
+    tasks.add(
+        site.host()
+            .tasks()
+            .startDedicated(
+                "local retention",
+                () ->
+                    repeat(
+                        () -> {
+                          retention.run();
+                          return site.host()
+                              .clock()
+                              .deadlineIn(site.settings().interval().dividedBy(2));
+                        })));
+  }
+
+  private void repeat(Round round) throws InterruptedException {
+    Clock clock = site.host().clock();
+    while (true) {
+      clock.sleep(Duration.ofNanos(Math.max(1_000_000, round.run().remainingNanos(clock.nanos()))));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    tasks.forEach(Tasks.Task::cancel);
+    site.downloads().close();
+    for (Tasks.Task task : tasks) {
+      task.joinOnClose();
+    }
+    buckets.close();
+  }
+}

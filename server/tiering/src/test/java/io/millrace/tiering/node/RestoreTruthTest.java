@@ -1,0 +1,259 @@
+package io.millrace.tiering.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.broker.fixture.StoreCluster;
+import io.millrace.client.internal.access.Machinery;
+import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.RestoreClusterResponse;
+import io.millrace.simulator.SimulatedDisk;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A restore says "complete" only if it is, whatever has happened to the cluster before.
+final class RestoreTruthTest {
+  private static final TopicPartition PLAIN = new TopicPartition("plain", 0);
+  private static final Map<String, String> COMPACTED =
+      Map.of(
+          "cleanup.policy",
+          "compact",
+          "internal.segment.bytes",
+          "4000",
+          "min.cleanable.dirty.ratio",
+          "0.01");
+
+  private static void pass(StoreCluster site, int seconds) {
+    site.pass(Duration.ofSeconds(seconds));
+  }
+
+  /// Writes ten records, and returns a time at which the backup has them and nothing else happens.
+  private static long writeTen(StoreCluster site, Map<String, String> settings) {
+    site.create("plain", 1, site.cluster.nodes().size(), settings);
+    site.write("plain", 0, 10);
+    site.awaitBackup();
+    pass(site, 3);
+    long nowMs = site.host.clock().wallMs();
+    pass(site, 3);
+    return nowMs;
+  }
+
+  private static void assertGap(RestoreClusterResponse response, String words) {
+    assertThat(response.isPartial()).isTrue();
+    assertThat(response.notes()).anyMatch(note -> note.contains(words));
+  }
+
+  @Test
+  void aReplicaOfAPurgedRestoreDoesNotJoinTheNextOne() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      writeTen(site, Map.of());
+      Uuid archive = site.archiveId();
+      site.replace(3);
+      site.restore(archive, -1, "plain");
+      site.write("plain", 100, 103);
+      SimulatedCluster.Node down = site.cluster.node(1 + site.leader("plain").id() % 3);
+      down.stop();
+      pass(site, 10);
+      site.run(client -> client.admin().topics().purge("plain"));
+      site.restore(archive, -1, "plain");
+      site.write("plain", 10, 15);
+      down.restart();
+      site.await(site.cluster::isWhole);
+
+      site.run(
+          client -> new ClusterOperations(Machinery.of(client)).move(PLAIN, List.of(down.id())));
+      site.await(() -> site.leader("plain") == down);
+      assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 15));
+      assertThat(site.restore(archive, -1).topics()).isZero();
+    }
+  }
+
+  @Test
+  void aBackupThatIsTurnedOnIsCompleteOnlyAfterItsFirstUpload() {
+    try (StoreCluster site = new StoreCluster(3, "backup.enable", "false")) {
+      site.create("plain", 1, 3, Map.of());
+      site.write("plain", 0, 300);
+      pass(site, 5);
+      site.editFiles("backup.enable", "true");
+      site.store.setUplink(2_000);
+      site.restart();
+      site.await(site.cluster::isWhole);
+      pass(site, 20);
+      assertThat(site.status().restorableAgeMs()).isEqualTo(-1);
+
+      site.store.setUplink(0);
+      site.awaitBackup();
+      site.replace(1);
+      site.restore(-1);
+      assertThat(site.read("plain")).hasSize(300);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain-0/", "plain-0/00000000000000000000.log"})
+  void theBackupKeepsWhatTheOnlyReplicaHasLost(String removed) {
+    try (StoreCluster site = new StoreCluster(1, "backup.history.ms", "5000")) {
+      writeTen(site, Map.of("internal.segment.bytes", "1500"));
+      SimulatedCluster.Node node = site.leader("plain");
+      node.stop();
+      pass(site, 5);
+      SimulatedDisk disk = node.host().disk();
+      disk.files(site.cluster.directories().getFirst()).stream()
+          .filter(file -> file.toString().contains(removed))
+          .forEach(file -> disk.tamper(file, Optional.empty()));
+      node.restart();
+      pass(site, 60);
+
+      String problem = site.status().problems().getFirst();
+      assertThat(problem).contains("plain-0 has lost offsets 0 to ");
+      Uuid archive = site.archiveId();
+      site.replace(1);
+      assertGap(site.restore(archive, -1), "plain-0 has lost offsets 0 to ");
+      site.replace(1);
+      site.restore(
+          archive, Instant.parse(problem.replaceAll(".*--until (\\S+) .*", "$1")).toEpochMilli());
+      assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 10));
+    }
+  }
+
+  @Test
+  void aDamagedCompactedLogReplacesItsBackupOnlyWithAReport() {
+    try (StoreCluster site = new StoreCluster(1, "backup.history.ms", "5000")) {
+      site.create("plain", 1, 1, COMPACTED);
+      site.run(
+          client ->
+              StoreCluster.values(0, 10)
+                  .forEach(value -> client.topic("plain").send(value, value)));
+      site.awaitBackup();
+      pass(site, 30);
+      SimulatedDisk disk = site.leader("plain").host().disk();
+      Path segment =
+          site.log(site.leader("plain"), "plain").path().resolve("00000000000000000000.log");
+      byte[] bytes = disk.content(segment).orElseThrow();
+      bytes[1_200] ^= 0x55;
+      disk.tamper(segment, Optional.of(bytes));
+      assertThat(site.read("plain")).hasSize(9);
+      site.write("plain", 100, 500);
+      site.await(() -> !site.status().problems().isEmpty());
+      pass(site, 30);
+      assertThat(site.storeHas(StoreCluster.values(2, 3).getFirst())).isTrue();
+
+      assertThat(site.skipLost()).singleElement().asString().contains("has lost offsets 2 to 2");
+      site.await(() -> !site.storeHas(StoreCluster.values(2, 3).getFirst()));
+      assertThat(site.status().problems()).isEmpty();
+    }
+  }
+
+  @Test
+  void aTimeBeforeAnEarlierRestoreIsFoundInTheOlderArchive() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      long untilMs = writeTen(site, Map.of());
+      site.replace(1);
+      pass(site, 10);
+      site.restore(-1);
+      pass(site, 5);
+      site.awaitBackup();
+      Uuid later = site.archiveId();
+      site.replace(1);
+
+      assertGap(site.restore(later, untilMs), "history begins at");
+      site.restore(untilMs);
+      assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 10));
+    }
+  }
+
+  @Test
+  void aTrimBeforeTheNextKeptStateIsNamed() {
+    try (StoreCluster site =
+        new StoreCluster(
+            1, "backup.interval.ms", "10000", "remote.log.manager.task.interval.ms", "10000")) {
+      writeTen(site, Map.of());
+      pass(site, 620);
+      long untilMs = site.host.clock().wallMs();
+      pass(site, 30);
+      site.run(client -> client.admin().topics().trim(Map.of(PLAIN, 10L)));
+      pass(site, 1_300);
+      site.replace(1);
+
+      assertGap(site.restore(untilMs), "trimmed or compacted away");
+    }
+  }
+
+  @Test
+  void aTimeBeforeAPurgeIsNotComplete() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      long untilMs = writeTen(site, Map.of());
+      site.run(client -> client.admin().topics().purge("plain"));
+      pass(site, 30);
+      site.replace(1);
+
+      assertGap(site.restore(untilMs), "history begins at");
+    }
+  }
+
+  @Test
+  void anArchiveWhoseTopicsOrManifestsAreGoneIsStillAChoice() {
+    try (StoreCluster site = new StoreCluster(1, "deleted.topic.retention.ms", "5000")) {
+      writeTen(site, Map.of());
+      site.replace(1);
+      long untilMs = writeTen(site, Map.of());
+      Uuid second = site.archiveId();
+      site.run(client -> client.admin().topics().delete("plain"));
+      pass(site, 30);
+      site.replace(1);
+
+      assertThatThrownBy(() -> site.restore(untilMs)).hasMessageContaining(second + " (0 topics");
+      site.store.keys().stream()
+          .filter(key -> key.startsWith("manifests/" + second))
+          .forEach(site.store::remove);
+      assertThatThrownBy(() -> site.restore(-1))
+          .hasMessageContaining(second + " (its manifests are lost");
+    }
+  }
+
+  @Test
+  void aRepeatedRestoreNamesTheGapsOfTheFirst() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      writeTen(site, Map.of());
+      site.replace(1);
+      String key = site.keysWith(StoreCluster.values(0, 1).getFirst()).getFirst();
+      byte[] content = site.store.read(key);
+      site.store.remove(key);
+      site.restore(-1);
+      site.store.write(key, content);
+
+      assertGap(site.restore(-1), "was restored with gaps before");
+    }
+  }
+
+  @Test
+  void recordsStayOnDiskWhileTheBucketLooksEmptied() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      writeTen(
+          site,
+          Map.of(
+              "remote.storage.enable",
+              "true",
+              "local.retention.ms",
+              "20000",
+              "internal.segment.bytes",
+              "1500"));
+      site.store.keys().forEach(site.store::remove);
+      pass(site, 60);
+      site.store.write("archives/" + site.archiveId(), new byte[1]);
+
+      site.awaitCold("plain");
+      assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 10));
+    }
+  }
+}

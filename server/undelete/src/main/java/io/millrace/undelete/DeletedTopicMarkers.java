@@ -1,0 +1,92 @@
+package io.millrace.undelete;
+
+import io.millrace.broker.transactions.TransactionEndHook;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.coordinator.Machine;
+import io.millrace.coordinator.transaction.TransactionFollowUps;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Deletion;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.AlterTrashRequest;
+import io.millrace.protocol.message.ErrorCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Has the controller record the outcome of a transaction for deleted topics, which no marker
+/// reaches ([Deletion]).
+public final class DeletedTopicMarkers implements TransactionEndHook {
+  /// How far the clocks of coordinator and controller may differ.
+  private static final long CLOCK_SKEW_MS = Duration.ofMinutes(10).toMillis();
+
+  private final ClusterMetadata metadata;
+  private final TrashChannel controller;
+
+  public DeletedTopicMarkers(ClusterMetadata metadata, TrashChannel controller) {
+
+    this.metadata = metadata;
+    this.controller = controller;
+  }
+
+  @Override
+  public List<ErrorCode> afterMarkers(
+      List<TopicPartition> partitions,
+      TransactionFollowUps.Ending ending,
+      ClusterImage before,
+      List<ErrorCode> written)
+      throws InterruptedException {
+    if (metadata.committed().topics().trash().isEmpty()) {
+      return written;
+    }
+    Map<String, ErrorCode> noted = new TreeMap<>();
+    List<ErrorCode> errors = new ArrayList<>(written);
+    for (int i = 0; i < partitions.size(); i++) {
+      String topic = partitions.get(i).topic();
+      ErrorCode error = noted.get(topic);
+      if (error == null) {
+        error = note(topic, ending, before);
+        noted.put(topic, error);
+      }
+      if (error != ErrorCode.NONE) {
+        errors.set(i, error);
+      }
+    }
+    return errors;
+  }
+
+  /// Returns a retriable error unless the outcome is safe for all topics that had this name.
+  private ErrorCode note(String name, TransactionFollowUps.Ending ending, ClusterImage before)
+      throws InterruptedException {
+    ClusterImage image = metadata.committed();
+    Machine.EndMarker marker = ending.marker();
+    for (Deletion deletion : image.topics().trash().deletionsOf(name)) {
+      if (ending.startMs() > deletion.deletedMs() + CLOCK_SKEW_MS
+          || deletion.ends().containsKey(marker.producerId())) {
+        continue;
+      }
+      if (deletion.isUndoneIn(image)) {
+        if (deletion.isUndoneIn(before)) {
+          continue;
+        }
+        return ErrorCode.LEADER_NOT_AVAILABLE; // it was still deleted when the markers were written
+      }
+      Outcome outcome =
+          controller.send(
+              AlterTrashRequest.builder()
+                  .action(TrashChannel.END_TRANSACTION)
+                  .topicId(deletion.key().topicId())
+                  .returnEpoch(deletion.key().returnEpoch())
+                  .producerId(marker.producerId())
+                  .producerEpoch(marker.producerEpoch())
+                  .isCommit(marker.isCommit())
+                  .transactionVersion(ending.transactionVersion()));
+      if (!outcome.isDone()) {
+        return outcome.error();
+      }
+    }
+    return ErrorCode.NONE;
+  }
+}

@@ -1,0 +1,176 @@
+package io.millrace.undelete;
+
+import io.millrace.broker.api.ControllerLink;
+import io.millrace.broker.api.LatestMetadata;
+import io.millrace.cluster.peer.PeerConnections;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
+import io.millrace.metadata.Broker;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DeletedTopic;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.trash.TrashRules;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.AlterTrashRequest;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DescribeDeletedLogsRequest;
+import io.millrace.protocol.message.DescribeDeletedLogsResponse;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.UndeleteTopicRequest;
+import io.millrace.protocol.message.UndeleteTopicResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Undeletes a topic: asks the brokers for their copies, and lets the controller decide with their
+/// reports. An API of Millrace's own.
+record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConnections brokers)
+    implements ApiHandler<UndeleteTopicRequest> {
+  private static final Logger LOG = LoggerFactory.getLogger(UndeleteTopicHandler.class);
+  private static final Duration REPORT_LIMIT = Duration.ofSeconds(5);
+  private static final Duration VISIBLE_LIMIT = Duration.ofSeconds(1);
+
+  /// A return epoch that no deletion has.
+  private static final int NO_DELETION = -1;
+
+  @Override
+  public ApiKey api() {
+    return ApiKey.UNDELETE_TOPIC;
+  }
+
+  @Override
+  public Optional<ApiMessage> failure(ErrorCode error, short version) {
+    return Optional.of(response(new Outcome(error, error.message())));
+  }
+
+  @Override
+  public Reply handle(UndeleteTopicRequest request, RequestContext context) {
+    return new Reply.Later(() -> response(undelete(request)));
+  }
+
+  private Outcome undelete(UndeleteTopicRequest request) throws InterruptedException {
+    latest.await();
+    ClusterImage image = link.metadata().committed();
+    if (isBack(image, request)) {
+      return confirmRetry(request);
+    }
+    // ACLs were checked for the name.
+    DeletedTopic deleted =
+        image
+            .topics()
+            .trash()
+            .find(request.topicId())
+            .filter(topic -> topic.name().equals(request.name()))
+            .orElse(null);
+    if (deleted == null) {
+      return TrashRules.notInTrash(request.name(), request.topicId());
+    }
+    List<AlterTrashRequest.ReportingBroker> reports = new ArrayList<>();
+    for (Broker broker : image.brokers().values()) {
+      if (broker.isActive()
+          && deleted.topic().partitions().values().stream()
+              .anyMatch(each -> each.isOn(broker.id()))) {
+        ask(broker.id(), deleted).ifPresent(reports::add);
+      }
+    }
+    Outcome outcome =
+        new TrashChannel(link.channel(), link.clock())
+            .send(
+                AlterTrashRequest.builder()
+                    .action(TrashChannel.UNDELETE)
+                    .topicId(deleted.id())
+                    .returnEpoch(deleted.returnEpoch())
+                    .name(request.newName())
+                    .brokers(reports));
+    if (outcome.isDone()) {
+      LOG.info(
+          "Topic '{}' ({}) was undeleted as '{}'", deleted.name(), deleted.id(), request.newName());
+      var _ =
+          link.metadata()
+              .awaitInForce(now -> isBack(now, request), link.clock().deadlineIn(VISIBLE_LIMIT));
+    }
+    return outcome;
+  }
+
+  /// The topic is there after a retry, but also if this broker has not heard of its deletion yet.
+  /// Only the controller can tell.
+  private Outcome confirmRetry(UndeleteTopicRequest request) throws InterruptedException {
+    Outcome outcome =
+        new TrashChannel(link.channel(), link.clock())
+            .send(
+                AlterTrashRequest.builder()
+                    .action(TrashChannel.UNDELETE)
+                    .topicId(request.topicId())
+                    .returnEpoch(NO_DELETION)
+                    .name(request.newName()));
+    return outcome.isDone()
+        ? outcome
+        : Outcome.failed(
+            ErrorCode.REQUEST_TIMED_OUT,
+            "This broker's metadata are behind the controller's. Try again");
+  }
+
+  private static boolean isBack(ClusterImage image, UndeleteTopicRequest request) {
+    return image
+        .topic(request.topicId())
+        .filter(topic -> topic.name().equals(request.newName()))
+        .isPresent();
+  }
+
+  private Optional<AlterTrashRequest.ReportingBroker> ask(int broker, DeletedTopic topic)
+      throws InterruptedException {
+    String problem;
+    try {
+      DescribeDeletedLogsResponse response =
+          (DescribeDeletedLogsResponse)
+              brokers.send(
+                  broker,
+                  ApiKey.DESCRIBE_DELETED_LOGS,
+                  (short) 0,
+                  DescribeDeletedLogsRequest.builder()
+                      .topicId(topic.id())
+                      .returnEpoch(topic.returnEpoch())
+                      .build(),
+                  link.clock().deadlineIn(REPORT_LIMIT));
+      if (response.errorCode() == ErrorCode.NONE.code()) {
+        return Optional.of(
+            AlterTrashRequest.ReportingBroker.builder()
+                .brokerId(broker)
+                .logs(response.logs().stream().map(UndeleteTopicHandler::reported).toList())
+                .build());
+      }
+      problem = String.valueOf(response.errorMessage());
+    } catch (IOException e) {
+      problem = String.valueOf(e.getMessage());
+    }
+    LOG.warn(
+        "Broker {} did not report its copies of deleted topic '{}': {}",
+        broker,
+        topic.name(),
+        problem);
+    return Optional.empty();
+  }
+
+  private static AlterTrashRequest.ReportedLog reported(
+      DescribeDeletedLogsResponse.DescribedDeletedLog log) {
+    return AlterTrashRequest.ReportedLog.builder()
+        .partition(log.partition())
+        .directory(log.directory())
+        .isSealed(log.isSealed())
+        .leaderEpoch(log.leaderEpoch())
+        .endOffset(log.endOffset())
+        .build();
+  }
+
+  private static ApiMessage response(Outcome outcome) {
+    return UndeleteTopicResponse.builder()
+        .errorCode(outcome.error().code())
+        .errorMessage(outcome.isDone() ? null : outcome.message())
+        .build();
+  }
+}

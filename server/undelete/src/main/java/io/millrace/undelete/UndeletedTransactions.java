@@ -1,0 +1,97 @@
+package io.millrace.undelete;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.millrace.broker.replicas.PartitionListener;
+import io.millrace.broker.transactions.LostMarkers;
+import io.millrace.cluster.metadata.ClusterMetadata;
+import io.millrace.metadata.Deletion;
+import io.millrace.metadata.Trash;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.replication.LedPartition;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.ActiveProducer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Ends the transactions that were open in a topic when it was deleted, once it is back. Each gets
+/// the marker that its other partitions got ([Deletion]).
+///
+/// A transaction without a recorded outcome is still ongoing, and is left to its coordinator.
+/// Should its marker never come, [LostMarkers] aborts it.
+public final class UndeletedTransactions implements PartitionListener {
+  private static final Logger LOG = LoggerFactory.getLogger(UndeletedTransactions.class);
+
+  private final ClusterMetadata metadata;
+  private final LostMarkers lostMarkers;
+
+  public UndeletedTransactions(ClusterMetadata metadata, LostMarkers lostMarkers) {
+    this.metadata = metadata;
+    this.lostMarkers = lostMarkers;
+  }
+
+  /// Ends what can be ended in a partition before producers can use it, so that their next
+  /// transactions stay apart.
+  @Override
+  public void beforeLeading(LedPartition partition) {
+    lostMarkers.watch(partition, finish(partition));
+  }
+
+  /// Writes the markers whose outcomes are known. Returns the producers that are left.
+  @CanIgnoreReturnValue
+  public List<ActiveProducer> finish(LedPartition partition) {
+    Trash trash = metadata.committed().topics().trash();
+    PartitionLog log = partition.log();
+    if (trash.isEmpty() || log.firstUnstableOffset() == Long.MAX_VALUE) {
+      return List.of();
+    }
+    List<Deletion> deletions = trash.deletionsOf(log.topicId());
+    List<ActiveProducer> left = new ArrayList<>();
+    for (ActiveProducer producer :
+        deletions.isEmpty() ? List.<ActiveProducer>of() : log.activeProducers()) {
+      long start = producer.transactionStartOffset();
+      List<Deletion> since =
+          deletions.stream()
+              .filter(each -> start >= 0 && log.epochAt(start) < each.key().returnEpoch())
+              .filter(each -> each.key().returnEpoch() <= partition.leaderEpoch())
+              .toList();
+      Optional<Deletion.End> end =
+          since.stream()
+              .flatMap(each -> Stream.ofNullable(each.ends().get(producer.producerId())))
+              .findFirst();
+      if (end.isPresent()) {
+        write(partition, producer, end.get());
+      } else if (!since.isEmpty()) {
+        left.add(producer);
+      }
+    }
+    return left;
+  }
+
+  private static void write(LedPartition partition, ActiveProducer producer, Deletion.End end) {
+    try {
+      var _ =
+          partition.appendMarker(
+              producer.producerId(),
+              end.producerEpoch(),
+              Math.max(0, producer.coordinatorEpoch()),
+              end.isCommit(),
+              end.transactionVersion());
+      LOG.info(
+          "The transaction of producer {} in {} was {} while the topic was deleted",
+          producer.producerId(),
+          partition.name(),
+          end.isCommit() ? "committed" : "aborted");
+    } catch (InvalidBatchException | IOException e) {
+      LOG.warn(
+          "Cannot end the transaction of producer {} in {} yet: {}",
+          producer.producerId(),
+          partition.name(),
+          e.getMessage());
+    }
+  }
+}

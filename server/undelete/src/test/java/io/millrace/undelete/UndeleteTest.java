@@ -1,0 +1,460 @@
+package io.millrace.undelete;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.millrace.broker.fixture.ClientScenario;
+import io.millrace.broker.fixture.ClientWire;
+import io.millrace.broker.fixture.ProductClients;
+import io.millrace.broker.fixture.SimulatedCluster.Node;
+import io.millrace.client.Client;
+import io.millrace.client.Transactions;
+import io.millrace.client.admin.DeletedTopic;
+import io.millrace.client.admin.NewTopic;
+import io.millrace.client.admin.SettingsOf;
+import io.millrace.client.admin.Topics;
+import io.millrace.host.Tasks;
+import io.millrace.metadata.ConfigResource;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import io.millrace.simulator.SimulatedDisk;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.segment.Deletions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Deleted topics come back whole or not at all, whatever happens to the brokers meanwhile.
+final class UndeleteTest {
+  private static final Path DATA = Path.of("/data");
+  private static final TopicPartition A = new TopicPartition("a", 0);
+  private static final TopicPartition B = new TopicPartition("b", 0);
+
+  @FunctionalInterface
+  private interface Program {
+    void run(Client client, Topics topics) throws IOException, InterruptedException;
+  }
+
+  private static void run(ClientScenario scenario, Program program, ClientWire.Tap... taps) {
+    scenario.run(
+        () -> {
+          try (Client client =
+              scenario.connect(scenario.settings().committedOnly(true).createTopics(false), taps)) {
+            program.run(client, client.admin().topics());
+          }
+        });
+  }
+
+  private static void fill(Client client, String topic, int replicas, String... values) {
+    client.admin().topics().create(NewTopic.of(topic).withPartitions(1).withReplicas(replicas));
+    List.of(values).forEach(value -> client.topic(topic).send("key", value));
+  }
+
+  private static List<String> read(Client client, String topic) {
+    List<String> values = new ArrayList<>();
+    try (var records = client.topic(topic).read().untilEnd()) {
+      records.forEach(record -> values.add(record.value()));
+    }
+    return values;
+  }
+
+  /// The directories of a node that have this suffix.
+  private static List<Path> directories(Node node, String suffix) throws IOException {
+    return node.host().disk().list(DATA).stream()
+        .filter(name -> name.endsWith(suffix))
+        .map(DATA::resolve)
+        .toList();
+  }
+
+  private static void restart(ClientScenario scenario, List<Node> nodes) {
+    nodes.forEach(Node::restart);
+    scenario.simulation.runUntil(scenario.cluster::isWhole, ClientScenario.LIMIT);
+  }
+
+  private static void loseAllPower(ClientScenario scenario) {
+    scenario.cluster.nodes().forEach(Node::crash);
+    restart(scenario, scenario.cluster.nodes());
+  }
+
+  private static void stop(ClientScenario scenario, Node node) {
+    node.kill();
+    scenario.simulation.runUntil(
+        () -> !scenario.cluster.image().broker(node.id()).orElseThrow().isActive(),
+        ClientScenario.LIMIT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void recordsSettingsAndOffsetsSurvivePowerFailures(int replicas) {
+    try (ClientScenario scenario = new ClientScenario(3)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            fill(client, "a", replicas, "trimmed", "1", "2");
+            client
+                .admin()
+                .settings()
+                .change(SettingsOf.TOPIC, "a", Map.of("retention.ms", Optional.of("7200000")));
+            topics.trim(Map.of(A, 1L));
+            client.admin().groups().seek("readers", Map.of(A, 2L));
+            topics.delete("a");
+            scenario.await(
+                "no offsets", () -> client.admin().groups().offsets("readers").isEmpty());
+          });
+      loseAllPower(scenario);
+      run(
+          scenario,
+          (client, topics) -> {
+            assertThat(client.admin().groups().offsets("readers")).isEmpty();
+            // A cluster without topics is whole before its brokers are back.
+            scenario.await(
+                "the undelete", () -> catchThrowable(() -> topics.undelete("a")) == null);
+            scenario.await(
+                "the offsets",
+                () -> client.admin().groups().offsets("readers").equals(Map.of(A, 2L)));
+          });
+      loseAllPower(scenario);
+      run(
+          scenario,
+          (client, topics) -> {
+            client.topic("a").send("key", "3");
+            assertThat(read(client, "a")).containsExactly("1", "2", "3");
+            assertThat(client.admin().groups().offsets("readers")).isEqualTo(Map.of(A, 2L));
+            assertThat(scenario.cluster.image().config(ConfigResource.topic("a")))
+                .containsEntry("retention.ms", "7200000");
+            assertThat(topics.listDeleted()).isEmpty();
+          });
+    }
+  }
+
+  @Test
+  void topicsOfOneNameKeepTheirOwnRecordsAndOffsets() {
+    try (ClientScenario scenario = new ClientScenario(3)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            fill(client, "a", 3, "old", "older");
+            client.admin().groups().seek("readers", Map.of(A, 2L));
+            topics.delete("a");
+            fill(client, "a", 3, "new");
+            assertThat(client.admin().groups().offsets("readers")).isEmpty();
+            client.admin().groups().seek("readers", Map.of(A, 1L));
+            assertThatThrownBy(() -> topics.undelete("a"))
+                .hasMessageContaining("Another topic 'a' exists");
+            topics.delete("a");
+            assertThatThrownBy(() -> topics.undelete("a")).hasMessageContaining("several");
+
+            List<DeletedTopic> both = topics.listDeleted();
+            topics.undelete(both.getFirst(), "a");
+            topics.undelete(both.getLast(), "b");
+            client.topic("a").send("key", "again");
+            assertThat(read(client, "a")).containsExactly("old", "older", "again");
+            assertThat(read(client, "b")).containsExactly("new");
+            assertThat(client.admin().groups().offsets("readers")).isEqualTo(Map.of(A, 2L, B, 1L));
+          });
+    }
+  }
+
+  /// The broker is down during the delete, during the undelete, or both.
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, true", "true, true"})
+  void aBrokerThatWasDownCatchesUp(boolean missesDelete, boolean missesUndelete) {
+    try (ClientScenario scenario = new ClientScenario(3)) {
+      Node node = scenario.cluster.node(3);
+      run(scenario, (client, _) -> fill(client, "a", 3, "1", "2"));
+      if (missesDelete) {
+        stop(scenario, node);
+      }
+      run(
+          scenario,
+          (client, topics) -> {
+            topics.delete("a");
+            fill(client, "a", 2, "other");
+          });
+      if (!missesUndelete) {
+        restart(scenario, List.of(node));
+      } else if (!missesDelete) {
+        stop(scenario, node);
+      }
+      run(
+          scenario,
+          (client, topics) -> {
+            topics.undelete("a", "b");
+            client.topic("b").send("key", "3");
+          });
+      restart(scenario, missesUndelete ? List.of(node) : List.of());
+      run(
+          scenario,
+          (client, topics) -> {
+            topics.lead(B, node.id());
+            assertThat(read(client, "b")).containsExactly("1", "2", "3");
+            assertThat(read(client, "a")).containsExactly("other");
+            assertThat(directories(node, "-stray")).isEmpty();
+            assertThat(directories(node, "-trash")).isEmpty();
+          });
+    }
+  }
+
+  /// The power of one or all brokers fails at random moments of a delete and an undelete.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void nothingIsLostInACrash(int replicas) {
+    SplittableRandom random = new SplittableRandom(replicas);
+    try (ClientScenario scenario = new ClientScenario(3)) {
+      run(scenario, (client, _) -> fill(client, "a", replicas));
+      List<String> written = new ArrayList<>();
+      String current = "a";
+      for (int round = 0; round < (Boolean.getBoolean("nightly") ? 150 : 15); round++) {
+        String from = current;
+        String to = random.nextBoolean() ? "a" : "b";
+        written.add("record " + round);
+        run(
+            scenario,
+            (client, _) -> {
+              client.topic(from).send("key", written.getLast());
+              client
+                  .admin()
+                  .groups()
+                  .seek("readers", Map.of(new TopicPartition(from, 0), (long) written.size()));
+            });
+        Tasks.Task operator =
+            scenario.host.tasks().start("operator", () -> deleteAndUndelete(scenario, from, to));
+        scenario.simulation.runFor(Duration.ofNanos(random.nextInt(60_000_000)));
+        List<Node> victims =
+            random.nextBoolean()
+                ? scenario.cluster.nodes()
+                : List.of(scenario.cluster.node(random.nextInt(1, 4)));
+        victims.forEach(Node::crash);
+        scenario.simulation.runFor(Duration.ofMillis(random.nextInt(4_000)));
+        victims.forEach(Node::restart);
+        scenario.simulation.runUntil(
+            () -> operator.isDone() && scenario.cluster.isWhole(), ClientScenario.LIMIT);
+        run(
+            scenario,
+            (client, topics) -> {
+              TopicPartition partition = new TopicPartition(to, 0);
+              assertThat(read(client, to)).isEqualTo(written);
+              // The coordinator may hear of the undelete a moment later.
+              scenario.await(
+                  "offsets", () -> !client.admin().groups().offsets("readers").isEmpty());
+              assertThat(client.admin().groups().offsets("readers"))
+                  .isEqualTo(Map.of(partition, (long) written.size()));
+            });
+        current = to;
+      }
+    }
+  }
+
+  private static void deleteAndUndelete(ClientScenario scenario, String from, String to)
+      throws InterruptedException {
+    try (Client client = scenario.connect()) {
+      Topics topics = client.admin().topics();
+      Uuid id = scenario.cluster.image().topic(from).orElseThrow().id();
+      var _ = catchThrowable(() -> topics.delete(from));
+      scenario.await("the delete", () -> scenario.cluster.image().topic(id).isEmpty());
+      DeletedTopic deleted = new DeletedTopic(from, id, 1, Instant.EPOCH, Instant.EPOCH);
+      scenario.await(
+          "the undelete", () -> catchThrowable(() -> topics.undelete(deleted, to)) == null);
+    }
+  }
+
+  @Test
+  void theOnlyCopyIsWaitedFor() {
+    try (ClientScenario scenario = new ClientScenario(3)) {
+      run(scenario, (client, _) -> fill(client, "a", 1, "1"));
+      Node node =
+          scenario.cluster.node(scenario.cluster.image().partition(A).orElseThrow().leader());
+      stop(scenario, node);
+      run(
+          scenario,
+          (_, topics) -> {
+            topics.delete("a");
+            assertThatThrownBy(() -> topics.undelete("a"))
+                .hasMessageContaining("brokers [" + node.id() + "], which are not available");
+          });
+      restart(scenario, List.of(node));
+      run(
+          scenario,
+          (client, topics) -> {
+            topics.undelete("a");
+            assertThat(read(client, "a")).containsExactly("1");
+          });
+    }
+  }
+
+  /// An operator has removed files by hand.
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aCopyThatLacksFilesDoesNotCount(int damaged) {
+    try (ClientScenario scenario = new ClientScenario(3)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            fill(client, "a", 3, "1", "2");
+            topics.lead(A, 1);
+            topics.delete("a");
+            scenario.sleep(Duration.ofSeconds(2));
+            for (Node node : scenario.cluster.nodes().subList(0, damaged)) {
+              Path copy = directories(node, "-trash").getFirst();
+              if (node.id() == 1) {
+                Deletions.remove(node.host().disk(), copy);
+              } else {
+                node.host().disk().delete(copy.resolve(LogNames.file(0, LogNames.LOG)));
+              }
+            }
+            if (damaged == 3) {
+              assertThatThrownBy(() -> topics.undelete("a"))
+                  .hasMessageContaining("no complete copy");
+              return;
+            }
+            topics.undelete("a");
+            scenario.await("all replicas", scenario.cluster::isWhole);
+            for (int leader = 1; leader <= 3; leader++) {
+              topics.lead(A, leader);
+              assertThat(read(client, "a")).containsExactly("1", "2");
+            }
+          });
+    }
+  }
+
+  /// The transaction ends while the topic is deleted, or after it is back.
+  @ParameterizedTest
+  @CsvSource({
+    "true, false, a, false", "false, false, a, true", "true, false, c, true",
+    "true, true, a, false", "true, true, c, false", "false, true, c, true"
+  })
+  void anOpenTransactionEndsAsItDidElsewhere(
+      boolean commits, boolean isBackFirst, String name, boolean isOldProtocol) {
+    try (ClientScenario scenario = new ClientScenario(3)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            fill(client, "a", 3, "before");
+            fill(client, "b", 3, "before");
+            try (Transactions transactions = client.transactions("writer");
+                Client operator = scenario.connect()) {
+              Transactions.Work work =
+                  transaction -> {
+                    transaction.send(client.topic("a"), "key", "open").join();
+                    transaction.send(client.topic("b"), "key", "open").join();
+                    operator.admin().topics().delete("a");
+                    scenario.sleep(Duration.ofSeconds(1));
+                    if (isBackFirst) {
+                      operator.admin().topics().undelete("a", name);
+                    }
+                    if (!commits) {
+                      throw new IOException("aborted");
+                    }
+                  };
+              assertThat(catchThrowable(() -> transactions.run(work)) == null).isEqualTo(commits);
+            }
+            scenario.sleep(Duration.ofSeconds(1));
+            if (!isBackFirst) {
+              topics.undelete("a", name);
+            }
+          },
+          isOldProtocol ? ProductClients.TRANSACTIONS_V1 : ProductClients.NEWEST);
+      run(
+          scenario,
+          (client, _) -> {
+            List<String> expected =
+                commits ? List.of("before", "open", "after") : List.of("before", "after");
+            for (String topic : List.of(name, "b")) {
+              client.topic(topic).send("key", "after");
+              scenario.await("the end in " + topic, () -> read(client, topic).contains("after"));
+              assertThat(read(client, topic)).isEqualTo(expected);
+            }
+          });
+    }
+  }
+
+  @Test
+  void aShareGroupGoesOnWhereItWas() {
+    try (ClientScenario scenario =
+        new ClientScenario(
+            1,
+            "share.coordinator.state.topic.num.partitions",
+            "1",
+            "share.coordinator.state.topic.replication.factor",
+            "1",
+            "share.coordinator.state.topic.min.isr",
+            "1",
+            "share.coordinator.state.topic.prune.interval.ms",
+            "5000")) {
+      run(
+          scenario,
+          (client, topics) -> {
+            fill(client, "a", 1, "1", "2", "3");
+            fill(client, "other", 1);
+            client.admin().queues().seek("workers", Map.of(A, 2L));
+            topics.delete("a");
+            try (var _ = client.queue("workers", "other").start(_ -> {})) {
+              scenario.sleep(Duration.ofSeconds(20));
+            }
+            assertThat(client.admin().queues().offsets("workers")).doesNotContainKey(A);
+            topics.undelete("a", "b");
+            assertThat(client.admin().queues().offsets("workers")).containsEntry(B, 2L);
+            List<String> handled = new ArrayList<>();
+            try (var _ =
+                client.queue("workers", "b").start(record -> handled.add(record.value()))) {
+              scenario.await("a record", () -> !handled.isEmpty());
+            }
+            assertThat(handled).containsExactly("3");
+          });
+    }
+  }
+
+  @Test
+  void theOldestTopicsGoFirstWhenADiskIsShortAndTheRestWhenTheirTimeIsOver() {
+    int reserve = 400_000;
+    try (ClientScenario scenario =
+        new ClientScenario(
+            3,
+            "deleted.topic.retention.ms",
+            "30000",
+            "disk.reserve.bytes",
+            "" + reserve,
+            "log.journal.bytes",
+            "0")) {
+      run(
+          scenario,
+          (client, topics) -> {
+            SplittableRandom random = new SplittableRandom(1);
+            for (String name : List.of("a", "b")) {
+              fill(
+                  client,
+                  name,
+                  3,
+                  random.ints(40_000).mapToObj(Integer::toHexString).collect(Collectors.joining()));
+              topics.delete(name);
+            }
+            scenario.sleep(Duration.ofSeconds(2));
+            SimulatedDisk disk = scenario.cluster.node(2).host().disk();
+            disk.setCapacity(disk.usedBytes() + reserve * 5 / 4);
+            scenario.sleep(Duration.ofSeconds(10));
+            assertThat(topics.listDeleted()).extracting(DeletedTopic::name).containsExactly("b");
+            for (Node node : scenario.cluster.nodes()) {
+              assertThat(directories(node, "-trash")).hasSize(1);
+            }
+            scenario.sleep(Duration.ofSeconds(25));
+            assertThat(topics.listDeleted()).isEmpty();
+            for (Node node : scenario.cluster.nodes()) {
+              assertThat(directories(node, "-trash")).isEmpty();
+              assertThat(directories(node, "-delete")).isEmpty();
+            }
+          });
+    }
+  }
+}
