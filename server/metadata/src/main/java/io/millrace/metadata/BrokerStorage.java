@@ -62,7 +62,7 @@ public record BrokerStorage(
     SortedMap<String, String> declared = new TreeMap<>();
     for (String line : OwnField.DECLARED_SETTINGS.textIn(fields).lines().toList()) {
       String[] nameAndValue = line.split("=", 2);
-      if (nameAndValue.length == 2 && SharedSettings.contains(nameAndValue[0])) {
+      if (nameAndValue.length == 2) {
         declared.put(nameAndValue[0], nameAndValue[1]);
       }
     }

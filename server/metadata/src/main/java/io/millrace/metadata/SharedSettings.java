@@ -53,6 +53,9 @@ public final class SharedSettings {
     SortedMap<String, String> changes = new TreeMap<>();
     before.forEach(
         (name, old) -> {
+          if (!contains(name)) {
+            return; // a later version has declared it
+          }
           String current = image.config(ConfigResource.ALL_BROKERS).get(name);
           List<String> values =
               image.brokers().keySet().stream()
