@@ -1,5 +1,7 @@
 package io.millrace.broker;
 
+import io.millrace.listeners.route.Route;
+import io.millrace.broker.api.LocalController;
 import io.millrace.broker.api.ConnectionAddresses;
 import io.millrace.broker.api.streams.StreamsRoutes;
 import io.millrace.cluster.Node;

@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import java.util.function.Function;
 import io.millrace.broker.api.ControllerLink;
 import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.api.LocalController;
