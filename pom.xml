@@ -112,6 +112,10 @@
     <apidocs.skip>false</apidocs.skip>
     <!-- Skips the training run that makes the AOT cache; bin/millrace makes it up on first use. -->
     <aot.skip>false</aot.skip>
+    <!-- Skips packing the archive and the Debian package. -->
+    <archive.skip>${aot.skip}</archive.skip>
+    <!-- Skips the format and the rules, for the parts of the tests that follow a full build. -->
+    <checks.skip>false</checks.skip>
     <!-- Module build checks the format, beside other modules. `mvn -N validate -Dformat=apply` rewrites the
          sources instead. -->
     <format>check</format>
@@ -121,8 +125,8 @@
     <!-- The processes of tests live for seconds: the optimizing compiler takes more than it gives, and so
          does a collector with tasks of its own. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <!-- `mvn verify -Dnightly` runs these too. -->
-    <tests.left.out>nightly</tests.left.out>
+    <!-- The tags of the parts that build/test runs on request. -->
+    <tests.left.out>interop,deploy,chaos,long,seeds</tests.left.out>
     <!-- How many times as many random cases as usual. -->
     <tests.rounds>1</tests.rounds>
   </properties>
@@ -649,6 +653,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${checks.skip}</skip>
               <executable>${java.executable}</executable>
               <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
               <arguments>
@@ -674,6 +679,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
+              <skip>${checks.skip}</skip>
               <executable>${java.executable}</executable>
               <classpathScope>compile</classpathScope>
               <arguments>
@@ -743,20 +749,8 @@
       </properties>
     </profile>
     <profile>
-      <id>nightly</id>
-      <activation>
-        <property>
-          <name>nightly</name>
-        </property>
-      </activation>
-      <properties>
-        <tests.left.out/>
-        <tests.rounds>10</tests.rounds>
-      </properties>
-    </profile>
-    <profile>
       <!-- `mvn -Dquick package` is what bin/millrace runs on first use: it compiles what users need, inside
-           Maven's JVM if that is new enough, and checks nothing. -->
+           Maven's JVM if that is new enough, and checks nothing. `build/test quick` adds the tests. -->
       <id>quick</id>
       <activation>
         <property>
@@ -784,6 +778,24 @@
                 <phase>compile</phase>
                 <goals>
                   <goal>compile</goal>
+                </goals>
+                <configuration>
+                  <fork>false</fork>
+                  <annotationProcessorPaths combine.self="override"/>
+                  <compilerArgs combine.self="override">
+                    <arg>-proc:none</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>quick-testCompile</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>testCompile</goal>
                 </goals>
                 <configuration>
                   <fork>false</fork>

@@ -33,7 +33,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${aot.skip}</skip>
+              <skip>${archive.skip}</skip>
               <executable>${project.basedir}/../../bin/millrace</executable>
               <arguments>
                 <argument>archive</argument>

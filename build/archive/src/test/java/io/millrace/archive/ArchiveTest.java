@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The archive bundles its own Java runtime. In this test, any other Java on the machine fails.
 @Timeout(300)
+@Tag("deploy")
 final class ArchiveTest {
   @TempDir private Path directory;
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the tests in `deploy/test`, which need root for their namespaces.
 @Timeout(600)
+@Tag("deploy")
 final class DeployTest {
   @ParameterizedTest
   @ValueSource(strings = {"test_image", "test_package"})
@@ -20,13 +21,11 @@ final class DeployTest {
   }
 
   @Test
-  @Tag("nightly")
   void theChartPasses() throws Exception {
     check("test_chart");
   }
 
   @Test
-  @Tag("nightly")
   @Timeout(1_200)
   void theChartRollsOutUnderKubernetesControllers() throws Exception {
     check("test_rollout");

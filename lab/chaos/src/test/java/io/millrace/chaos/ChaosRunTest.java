@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A short end-to-end run. Its results are kept under `target/runs`.
+@Tag("chaos")
 class ChaosRunTest {
   @Test
   @Timeout(600)
@@ -23,14 +24,12 @@ class ChaosRunTest {
   }
 
   @Test
-  @Tag("nightly")
   @Timeout(600)
   void theyDoSoWithOnlyMillracesOwnClient() throws Exception {
     check(true, false);
   }
 
   @Test
-  @Tag("nightly")
   @Timeout(600)
   void theyDoSoWithTieredTopics() throws Exception {
     assertThat(check(false, true).text()).containsPattern("tiering: [1-9]\\d* cold reads");

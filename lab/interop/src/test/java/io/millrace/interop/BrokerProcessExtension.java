@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// With `-Dinterop.broker=kafka` the same tests run against Apache Kafka's broker: a test that
 /// fails there expects something that Kafka does not do. `-Dinterop.bootstrap=host:port` names a
 /// broker that is already running, of any release.
-final class BrokerProcessExtension implements BeforeAllCallback, AfterAllCallback {
+public final class BrokerProcessExtension implements BeforeAllCallback, AfterAllCallback {
   private static final @Nullable String RUNNING = System.getProperty("interop.bootstrap");
 
   private final Repository repository;
@@ -42,17 +42,17 @@ final class BrokerProcessExtension implements BeforeAllCallback, AfterAllCallbac
   }
 
   /// Apache Kafka's broker, whatever the others are.
-  static BrokerProcessExtension kafka() {
+  public static BrokerProcessExtension kafka() {
     return kafka(Map.of());
   }
 
-  static BrokerProcessExtension kafka(Map<String, String> settings) {
+  public static BrokerProcessExtension kafka(Map<String, String> settings) {
     return new BrokerProcessExtension(Repository.find(), BrokerKind.KAFKA, settings);
   }
 
   /// The broker of Apache Kafka 3.9, which has classic groups and the first version of
   /// transactions.
-  static BrokerProcessExtension oldKafka() {
+  public static BrokerProcessExtension oldKafka() {
     return new BrokerProcessExtension(
         Repository.find().withOldKafka(),
         BrokerKind.KAFKA,
@@ -60,7 +60,7 @@ final class BrokerProcessExtension implements BeforeAllCallback, AfterAllCallbac
   }
 
   /// A broker with these settings, started before the tests of the class that registers it.
-  static BrokerProcessExtension with(String... namesAndValues) {
+  public static BrokerProcessExtension with(String... namesAndValues) {
     var settings = new TreeMap<String, String>();
     for (int i = 0; i < namesAndValues.length; i += 2) {
       settings.put(namesAndValues[i], namesAndValues[i + 1]);
@@ -69,7 +69,7 @@ final class BrokerProcessExtension implements BeforeAllCallback, AfterAllCallbac
   }
 
   /// A broker that is not started yet, on an empty directory of this name.
-  static NodeProcess create(String name, Map<String, String> settings) throws IOException {
+  public static NodeProcess create(String name, Map<String, String> settings) throws IOException {
     return create(Repository.find(), kind(), name, settings);
   }
 
@@ -81,7 +81,7 @@ final class BrokerProcessExtension implements BeforeAllCallback, AfterAllCallbac
     return kind.create(repository, folder, settings);
   }
 
-  static BrokerKind kind() {
+  public static BrokerKind kind() {
     String id = System.getProperty("interop.broker", BrokerKind.MILLRACE_FSYNC.id());
     return Arrays.stream(BrokerKind.values())
         .filter(kind -> kind.id().equals(id))
@@ -112,26 +112,26 @@ final class BrokerProcessExtension implements BeforeAllCallback, AfterAllCallbac
     }
   }
 
-  NodeProcess process() {
+  public NodeProcess process() {
     return Objects.requireNonNull(process, "the broker has not been started");
   }
 
-  String bootstrap() {
+  public String bootstrap() {
     return RUNNING == null ? process().bootstrap() : RUNNING;
   }
 
-  KafkaClients clients() {
+  public KafkaClients clients() {
     return new KafkaClients(bootstrap());
   }
 
   /// Runs one of Kafka's tools and returns what it printed; fails unless it ended with exit code 0.
-  String kafkaTool(String mainClass, String... arguments) throws Exception {
+  public String kafkaTool(String mainClass, String... arguments) throws Exception {
     var all = new ArrayList<String>(List.of("--bootstrap-server", bootstrap()));
     all.addAll(List.of(arguments));
     return KafkaTools.run(mainClass, all).orFail().output();
   }
 
-  static void deleteRecursively(Path folder) throws IOException {
+  public static void deleteRecursively(Path folder) throws IOException {
     if (!Files.exists(folder)) {
       return;
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// committed and aborted transactions, and records outside of any. Knows what compaction leaves of
 /// them: the last record of each key, with its offset and value, where aborted records do not
 /// count.
-final class CompactedRecords {
+public final class CompactedRecords {
   private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
   private static final int TOMBSTONE = -1;
   private static final String KEY = "key-";
@@ -35,7 +35,8 @@ final class CompactedRecords {
 
   /// @param keys the number of keys; most records use the first fortieth of them
   /// @param valueBytes the minimum size of a value
-  CompactedRecords(KafkaClients clients, String topic, int segmentBytes, int keys, int valueBytes) {
+  public CompactedRecords(
+      KafkaClients clients, String topic, int segmentBytes, int keys, int valueBytes) {
     this.clients = clients;
     this.topic = topic;
     this.segmentBytes = segmentBytes;
@@ -45,7 +46,7 @@ final class CompactedRecords {
     Arrays.fill(offsets, -1);
   }
 
-  void createTopic() throws Exception {
+  public void createTopic() throws Exception {
     clients.createTopic(
         topic,
         1,
@@ -58,7 +59,7 @@ final class CompactedRecords {
   }
 
   /// Each round has a codec, and writes as many records outside of a transaction as in one.
-  void write(int rounds, int recordsEach) {
+  public void write(int rounds, int recordsEach) {
     for (int round = 0; round < rounds; round++) {
       String codec = CODECS.get(round % CODECS.size());
       String id = "writer-" + round % 3;
@@ -109,7 +110,7 @@ final class CompactedRecords {
   }
 
   /// Whether the topic has what compaction leaves, and nothing else.
-  boolean areCompacted() {
+  public boolean areCompacted() {
     long expected = Arrays.stream(offsets).filter(offset -> offset >= 0).count();
     long found = 0;
     List<TopicPartition> partitions = KafkaClients.partitions(topic, 1);

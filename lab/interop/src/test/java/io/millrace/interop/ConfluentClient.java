@@ -25,27 +25,27 @@ import org.apache.flink.formats.avro.registry.confluent.ConfluentSchemaRegistryC
 /// Writes and reads records of [OrderSchemas] with Confluent's Java client, as Flink ships it. That
 /// jar serializes only Avro. For the other formats the client registers and fetches the schema, and
 /// this class writes the few bytes of the payload.
-final class ConfluentClient {
+public final class ConfluentClient {
   private final RestService rest;
 
   /// @param urls separated by commas
-  ConfluentClient(String urls) {
+  public ConfluentClient(String urls) {
     rest = new RestService(urls);
   }
 
-  RestService rest() {
+  public RestService rest() {
     return rest;
   }
 
   /// Registers a version of a schema, and returns its ID.
-  int register(String subject, String format, int version) throws Exception {
+  public int register(String subject, String format, int version) throws Exception {
     String type = format.toUpperCase(Locale.ROOT);
     return rest.registerSchema(OrderSchemas.text(format, version), type, List.of(), subject)
         .getId();
   }
 
   /// Returns a record with this name, and in version 2 with the count 7.
-  byte[] encode(String format, int version, String name) throws Exception {
+  public byte[] encode(String format, int version, String name) throws Exception {
     var bytes = new ByteArrayOutputStream();
     if (format.equals("avro")) {
       Schema schema = new Schema.Parser().parse(OrderSchemas.text(format, version));
@@ -71,7 +71,7 @@ final class ConfluentClient {
   }
 
   /// Returns the name and the count of a record, with a space between them.
-  String decode(String format, byte[] bytes) throws Exception {
+  public String decode(String format, byte[] bytes) throws Exception {
     if (format.equals("avro")) {
       var input = new ByteArrayInputStream(bytes);
       Schema reader = new Schema.Parser().parse(OrderSchemas.text(format, 2));

@@ -21,7 +21,7 @@ import org.apache.kafka.common.protocol.types.Type;
 ///
 /// A message gets a byte budget. Each struct gives nearly all of it to one field, and each array
 /// divides it among few, many or the maximum number of elements.
-final class ExtremeMessages {
+public final class ExtremeMessages {
   /// Names of topics, groups and resources; recreated for each run, and not used by other clients.
   private static final List<String> NAMES = List.of("extreme-a", "extreme-b", "extreme-c", "1", "");
 
@@ -49,7 +49,7 @@ final class ExtremeMessages {
   }
 
   /// A whole frame, with its length and header.
-  static byte[] request(
+  public static byte[] request(
       SplittableRandom random, ApiMessageType api, short version, int correlationId, int bytes) {
     var message = new ExtremeMessages(random);
     message.number(0, Integer.BYTES);

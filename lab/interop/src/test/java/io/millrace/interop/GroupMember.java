@@ -19,9 +19,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /// A member of a group: Kafka's Java consumer on a thread of its own, which reports its partitions
 /// and records to a [GroupRecorder].
-final class GroupMember implements AutoCloseable {
+public final class GroupMember implements AutoCloseable {
   /// When a member commits what it polled.
-  enum Commits {
+  public enum Commits {
     /// Auto-commit: periodically, and when partitions are revoked.
     AUTO,
     /// After processing: at least once.
@@ -29,7 +29,7 @@ final class GroupMember implements AutoCloseable {
     /// Before processing, and the records are dropped if the commit fails: at most once.
     BEFORE;
 
-    Object autoCommit() {
+    public Object autoCommit() {
       return this == AUTO;
     }
   }
@@ -61,7 +61,7 @@ final class GroupMember implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("member-" + name).start(this::run);
   }
 
-  static GroupMember of(
+  public static GroupMember of(
       String name,
       KafkaConsumer<String, String> consumer,
       GroupRecorder recorder,
@@ -76,7 +76,7 @@ final class GroupMember implements AutoCloseable {
   }
 
   /// @param subscribe subscribes the consumer, with the listener
-  static GroupMember of(
+  public static GroupMember of(
       String name,
       KafkaConsumer<String, String> consumer,
       GroupRecorder recorder,
@@ -84,7 +84,7 @@ final class GroupMember implements AutoCloseable {
     return new GroupMember(name, consumer, recorder, Commits.AFTER, subscribe);
   }
 
-  String name() {
+  public String name() {
     return name;
   }
 
@@ -137,12 +137,12 @@ final class GroupMember implements AutoCloseable {
   }
 
   /// Ends as a program should: commits as its mode says and leaves the group.
-  void leave() throws InterruptedException {
+  public void leave() throws InterruptedException {
     end(Ending.LEAVE);
   }
 
   /// Stops without leaving the group, which notices by the session timeout.
-  void crash() throws InterruptedException {
+  public void crash() throws InterruptedException {
     end(Ending.CRASH);
   }
 
@@ -152,7 +152,7 @@ final class GroupMember implements AutoCloseable {
   }
 
   /// Waits for the member to fail, and returns the exception.
-  Exception awaitFailure() throws InterruptedException {
+  public Exception awaitFailure() throws InterruptedException {
     thread.join();
     Exception e = failure.get();
     if (e == null) {

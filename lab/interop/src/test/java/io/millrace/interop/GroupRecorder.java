@@ -17,9 +17,9 @@ import org.apache.kafka.common.TopicPartition;
 ///
 /// Times come from the monotonic clock, which all processes of a Linux machine share, so an
 /// external program may report its own. Thread-safe.
-final class GroupRecorder {
+public final class GroupRecorder {
   /// How an ownership ended.
-  enum End {
+  public enum End {
     /// The member revoked the partition; no other member may have owned it before that.
     REVOKED,
     /// The group had removed the member before it noticed: others may have owned the partition
@@ -58,34 +58,34 @@ final class GroupRecorder {
   private final long slackNs;
   private long deliveredCount;
 
-  GroupRecorder() {
+  public GroupRecorder() {
     this(Duration.ZERO);
   }
 
   /// @param slack how late the reported end of an ownership may be, when it is known only from the
   ///   time a line was read
-  GroupRecorder(Duration slack) {
+  public GroupRecorder(Duration slack) {
     this.slackNs = slack.toNanos();
   }
 
-  void assigned(String member, Collection<TopicPartition> partitions) {
+  public void assigned(String member, Collection<TopicPartition> partitions) {
     assigned(member, partitions, System.nanoTime());
   }
 
-  void assigned(String member, Collection<TopicPartition> partitions, long atNs) {
+  public void assigned(String member, Collection<TopicPartition> partitions, long atNs) {
     locked(() -> partitions.forEach(partition -> history(partition).openSinceNs.put(member, atNs)));
   }
 
-  void ended(String member, Collection<TopicPartition> partitions, End end) {
+  public void ended(String member, Collection<TopicPartition> partitions, End end) {
     ended(member, partitions, end, System.nanoTime());
   }
 
-  void ended(String member, Collection<TopicPartition> partitions, End end, long atNs) {
+  public void ended(String member, Collection<TopicPartition> partitions, End end, long atNs) {
     locked(() -> partitions.forEach(partition -> endLocked(history(partition), member, end, atNs)));
   }
 
   /// The member owns nothing any more.
-  void endedAll(String member, End end, long atNs) {
+  public void endedAll(String member, End end, long atNs) {
     locked(() -> histories.values().forEach(history -> endLocked(history, member, end, atNs)));
   }
 
@@ -97,11 +97,11 @@ final class GroupRecorder {
   }
 
   /// A producer was told that the record is in the log.
-  void acknowledged(String topic, int partition, long offset) {
+  public void acknowledged(String topic, int partition, long offset) {
     locked(() -> history(new TopicPartition(topic, partition)).acknowledged.add(offset));
   }
 
-  void delivered(String member, String topic, int partition, long offset) {
+  public void delivered(String member, String topic, int partition, long offset) {
     locked(
         () -> {
           history(new TopicPartition(topic, partition)).deliveries.merge(offset, 1, Integer::sum);
@@ -111,12 +111,12 @@ final class GroupRecorder {
   }
 
   /// Something that must not happen, found by a member itself.
-  void violation(String what) {
+  public void violation(String what) {
     locked(() -> violations.add(what));
   }
 
   /// The partitions that a member owns now.
-  List<String> ownedBy(String member) {
+  public List<String> ownedBy(String member) {
     lock.lock();
     try {
       return histories.entrySet().stream()
@@ -130,7 +130,7 @@ final class GroupRecorder {
 
   /// Whether every partition of the topic is owned, by exactly these members together, each with at
   /// least one.
-  boolean isShared(String topic, int partitions, Collection<String> members) {
+  public boolean isShared(String topic, int partitions, Collection<String> members) {
     lock.lock();
     try {
       var owners = new TreeSet<String>();
@@ -157,7 +157,7 @@ final class GroupRecorder {
     }
   }
 
-  long deliveredCount() {
+  public long deliveredCount() {
     lock.lock();
     try {
       return deliveredCount;
@@ -167,7 +167,7 @@ final class GroupRecorder {
   }
 
   /// Acknowledged records that no member received.
-  List<String> missing() {
+  public List<String> missing() {
     lock.lock();
     try {
       var missing = new ArrayList<String>();
@@ -183,7 +183,7 @@ final class GroupRecorder {
   }
 
   /// Records that were delivered more than once.
-  List<String> doubled() {
+  public List<String> doubled() {
     lock.lock();
     try {
       var doubled = new ArrayList<String>();
@@ -202,7 +202,7 @@ final class GroupRecorder {
   }
 
   /// Partitions that two members owned at once, and violations that members reported.
-  List<String> violations() {
+  public List<String> violations() {
     lock.lock();
     try {
       var found = new ArrayList<>(violations);

@@ -23,22 +23,22 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Creates clients of Kafka's Java library for a broker, with the library's defaults unless a test
 /// says otherwise.
-record KafkaClients(String bootstrap) {
+public record KafkaClients(String bootstrap) {
   private static final Duration SETTLE_LIMIT = Duration.ofMinutes(1);
   private static final Duration GROUP_LIMIT = Duration.ofMinutes(2);
   private static final Duration READ_LIMIT = Duration.ofMinutes(2);
 
-  KafkaProducer<String, String> producer(Object... namesAndValues) {
+  public KafkaProducer<String, String> producer(Object... namesAndValues) {
     return new KafkaProducer<>(
         settings(namesAndValues), new StringSerializer(), new StringSerializer());
   }
 
-  KafkaConsumer<String, String> consumer(Object... namesAndValues) {
+  public KafkaConsumer<String, String> consumer(Object... namesAndValues) {
     return new KafkaConsumer<>(
         settings(namesAndValues), new StringDeserializer(), new StringDeserializer());
   }
 
-  Admin admin() {
+  public Admin admin() {
     return Admin.create(settings());
   }
 
@@ -53,7 +53,7 @@ record KafkaClients(String bootstrap) {
 
   /// Creates a topic with the broker's default replication factor; the names and values are its
   /// configs.
-  void createTopic(String topic, int partitions, String... namesAndValues) throws Exception {
+  public void createTopic(String topic, int partitions, String... namesAndValues) throws Exception {
     var configs = new TreeMap<String, String>();
     for (int i = 0; i < namesAndValues.length; i += 2) {
       configs.put(namesAndValues[i], namesAndValues[i + 1]);
@@ -74,7 +74,7 @@ record KafkaClients(String bootstrap) {
   }
 
   /// Waits for a condition that Kafka's broker makes true some time after its response.
-  static void await(Callable<Boolean> condition) throws Exception {
+  public static void await(Callable<Boolean> condition) throws Exception {
     long deadlineNs = System.nanoTime() + SETTLE_LIMIT.toNanos();
     while (!condition.call()) {
       if (System.nanoTime() > deadlineNs) {
@@ -85,7 +85,7 @@ record KafkaClients(String bootstrap) {
   }
 
   /// Waits for a slow change in a group or transaction, and names `what` if it times out.
-  static void await(String what, Callable<Boolean> condition) throws Exception {
+  public static void await(String what, Callable<Boolean> condition) throws Exception {
     long deadlineNs = System.nanoTime() + GROUP_LIMIT.toNanos();
     while (!condition.call()) {
       if (System.nanoTime() > deadlineNs) {
@@ -95,12 +95,12 @@ record KafkaClients(String bootstrap) {
     }
   }
 
-  static List<TopicPartition> partitions(String topic, int count) {
+  public static List<TopicPartition> partitions(String topic, int count) {
     return IntStream.range(0, count).mapToObj(i -> new TopicPartition(topic, i)).toList();
   }
 
   /// All records of a topic from its beginning to its present end, in order per partition.
-  List<ConsumerRecord<String, String>> readAll(String topic, Object... namesAndValues) {
+  public List<ConsumerRecord<String, String>> readAll(String topic, Object... namesAndValues) {
     try (var consumer = consumer(namesAndValues)) {
       List<TopicPartition> partitions =
           consumer.partitionsFor(topic).stream()
@@ -113,7 +113,7 @@ record KafkaClients(String bootstrap) {
   }
 
   /// All records from the positions of the consumer to the present ends of its partitions.
-  static <V> List<ConsumerRecord<String, V>> readToEnd(
+  public static <V> List<ConsumerRecord<String, V>> readToEnd(
       KafkaConsumer<String, V> consumer, Collection<TopicPartition> partitions) {
     Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
     var records = new ArrayList<ConsumerRecord<String, V>>();
@@ -129,14 +129,14 @@ record KafkaClients(String bootstrap) {
     return records;
   }
 
-  Set<String> topics() throws Exception {
+  public Set<String> topics() throws Exception {
     try (Admin admin = admin()) {
       return admin.listTopics().names().get();
     }
   }
 
   /// Commits an offset for partition 0 of a topic.
-  void commit(String group, String topic, long offset) throws Exception {
+  public void commit(String group, String topic, long offset) throws Exception {
     try (Admin admin = admin()) {
       admin
           .alterConsumerGroupOffsets(
@@ -147,14 +147,14 @@ record KafkaClients(String bootstrap) {
   }
 
   /// Whether a group has committed offsets.
-  boolean hasCommitted(String group) throws Exception {
+  public boolean hasCommitted(String group) throws Exception {
     try (Admin admin = admin()) {
       return !admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().isEmpty();
     }
   }
 
   /// The committed offset of the first partition of a topic.
-  long committed(String group, String topic) throws Exception {
+  public long committed(String group, String topic) throws Exception {
     try (Admin admin = admin()) {
       var offsets = admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
       return Objects.requireNonNull(offsets.get(new TopicPartition(topic, 0))).offset();

@@ -10,16 +10,16 @@ import java.util.List;
 
 /// KafkaJS, the client of Node.js. `lab/interop/kafkajs` holds the programs; npm installs KafkaJS
 /// under `lab/interop/target`, at the version and checksum of the lock file.
-final class KafkaJs {
+public final class KafkaJs {
   private KafkaJs() {}
 
   /// Installs a program into a folder of its own, and returns its path.
-  static Path install(String program) throws Exception {
+  public static Path install(String program) throws Exception {
     return install("kafkajs", program);
   }
 
   /// The same for a program in another folder of `lab/interop`, with that folder's lock file.
-  static Path install(String source, String program) throws Exception {
+  public static Path install(String source, String program) throws Exception {
     Path interop = Repository.find().root().resolve("lab/interop");
     Path folder = interop.resolve("target/kafkajs").resolve(program.replace(".js", ""));
     Files.createDirectories(folder);

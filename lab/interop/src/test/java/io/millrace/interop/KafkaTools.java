@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 /// Runs Apache Kafka's tools in long-lived JVMs. A JVM per run takes ten times as much CPU.
-final class KafkaTools {
+public final class KafkaTools {
   private static final List<String> FLAGS =
       List.of(
           "-Xmx256M",
@@ -50,7 +50,7 @@ final class KafkaTools {
   }
 
   /// Runs a tool with empty standard input.
-  static Tool run(String mainClass, List<String> arguments) throws IOException {
+  public static Tool run(String mainClass, List<String> arguments) throws IOException {
     KafkaTools idle = IDLE.poll();
     KafkaTools tools = idle == null ? new KafkaTools() : idle;
     boolean isWhole = false;

@@ -10,23 +10,23 @@ import java.util.List;
 
 /// Publishes a file line by line with kcat and reads it back with kcat and with Kafka's console
 /// consumer.
-final class KcatRoundTrip {
-  static final int PARTITIONS = 6;
+public final class KcatRoundTrip {
+  public static final int PARTITIONS = 6;
 
   private final KafkaClients clients;
 
-  KcatRoundTrip(KafkaClients clients) {
+  public KcatRoundTrip(KafkaClients clients) {
     this.clients = clients;
   }
 
   /// The program, which the tests need: its absence is a failure, not a reason to skip them.
-  static void checkInstalled() {
+  public static void checkInstalled() {
     if (!Path.of("/usr/bin/kcat").toFile().canExecute()) {
       throw new IllegalStateException("/usr/bin/kcat is missing: apt-get install kcat");
     }
   }
 
-  void produce(String topic, Path file, String codec) throws Exception {
+  public void produce(String topic, Path file, String codec) throws Exception {
     clients.createTopic(topic, PARTITIONS);
     run(
         List.of(
@@ -46,7 +46,7 @@ final class KcatRoundTrip {
   }
 
   /// All partitions at once: kcat ends at the end of all of them.
-  LineDigest readWithKcat(String topic) throws Exception {
+  public LineDigest readWithKcat(String topic) throws Exception {
     return run(
         List.of(
             "kcat",
@@ -65,7 +65,7 @@ final class KcatRoundTrip {
   }
 
   /// One partition after the other: without a partition, the console consumer joins a group.
-  LineDigest readWithConsoleConsumer(String topic) throws Exception {
+  public LineDigest readWithConsoleConsumer(String topic) throws Exception {
     var digest = new LineDigest();
     try (var consumer = clients.consumer()) {
       for (var end : consumer.endOffsets(KafkaClients.partitions(topic, PARTITIONS)).entrySet()) {

@@ -5,7 +5,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 
 /// [KillRun] with many rounds; prints what it found. Usage: `interop/kill-rounds [ROUNDS [SEED]]`.
-final class KillRounds {
+public final class KillRounds {
   private KillRounds() {}
 
   public static void main(String[] args) throws Exception {

@@ -18,18 +18,18 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /// few partitions while the broker is repeatedly killed and restarted on the same directory, or a
 /// cluster suffers a fault. In the end every acknowledged record must be there exactly once, at its
 /// acknowledged offset, and each partition must be in send order.
-final class KillRun {
-  static final int PARTITIONS = 3;
+public final class KillRun {
+  public static final int PARTITIONS = 3;
   private static final int VALUE_BYTES = 500;
   private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(2);
 
   /// The result of a run; it passed if there are no violations.
-  record Report(long acknowledged, List<Duration> restarts, List<String> violations) {}
+  public record Report(long acknowledged, List<Duration> restarts, List<String> violations) {}
 
   private record Acknowledged(int partition, long number, long offset) {}
 
   /// What happens once per round.
-  interface Fault {
+  public interface Fault {
     /// Injects the fault and recovers from it, except for effects that the next round may find.
     ///
     /// @return how long the restart took
@@ -47,7 +47,7 @@ final class KillRun {
 
   /// @param topic does not exist yet
   /// @param seed decides when the fault strikes
-  KillRun(KafkaClients clients, String topic, Fault fault, long seed) {
+  public KillRun(KafkaClients clients, String topic, Fault fault, long seed) {
     this.clients = clients;
     this.topic = topic;
     this.fault = fault;
@@ -57,7 +57,7 @@ final class KillRun {
   /// `kill -9` of the only broker.
   ///
   /// @param broker started, on a fresh directory
-  static KillRun killing(NodeProcess broker, long seed) {
+  public static KillRun killing(NodeProcess broker, long seed) {
     Fault kill =
         (_, _) -> {
           broker.kill();
@@ -69,9 +69,11 @@ final class KillRun {
     return new KillRun(new KafkaClients(broker.bootstrap()), "killed", kill, seed);
   }
 
+  /// Runs the load, and checks it after each fault.
+  ///
   /// @param rounds how often the fault strikes
   /// @param recordsBetween the maximum number of records that every partition gets before it does
-  Report run(int rounds, int recordsBetween) throws Exception {
+  public Report run(int rounds, int recordsBetween) throws Exception {
     clients.createTopic(topic, PARTITIONS);
     var restarts = new ArrayList<Duration>();
     try (var producer =
@@ -125,7 +127,7 @@ final class KillRun {
 
   /// Waits until `count` more records are acknowledged in every partition; a timeout is a
   /// violation.
-  void awaitMore(int count) throws InterruptedException {
+  public void awaitMore(int count) throws InterruptedException {
     long deadlineNs = System.nanoTime() + PROGRESS_LIMIT.toNanos();
     long[] wanted = IntStream.range(0, PARTITIONS).mapToLong(acknowledgedCounts::get).toArray();
     for (int i = 0; i < PARTITIONS; i++) {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /// A digest of a stream of `KEY<tab>LINE`: for every key, the number of its lines and a 64-bit hash
 /// of them in order. Barring a collision, two streams with equal digests hold the same lines in the
 /// same order per key.
-final class LineDigest {
+public final class LineDigest {
   /// What is known of the lines of one key.
   record PerKey(long count, long hash) {}
 
@@ -22,7 +22,7 @@ final class LineDigest {
   private long count;
 
   /// Adds all lines of a stream.
-  LineDigest add(InputStream in) throws IOException {
+  public LineDigest add(InputStream in) throws IOException {
     try (var reader =
         new BufferedReader(new InputStreamReader(in, StandardCharsets.ISO_8859_1), 1 << 16)) {
       var line = new StringBuilder();
@@ -57,7 +57,7 @@ final class LineDigest {
     count++;
   }
 
-  long count() {
+  public long count() {
     return count;
   }
 
@@ -66,7 +66,7 @@ final class LineDigest {
   }
 
   /// Describes the difference; empty if the digests are equal.
-  String differenceTo(LineDigest other) {
+  public String differenceTo(LineDigest other) {
     var difference = new StringBuilder();
     var all = new TreeMap<>(keys);
     other.keys.forEach(all::putIfAbsent);

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /// An external program whose output the test reads line by line, and that can be killed or
 /// terminated. Its output stays in a file under `target/programs`.
-final class LineProcess implements AutoCloseable {
+public final class LineProcess implements AutoCloseable {
   private static final Duration END_LIMIT = Duration.ofMinutes(1);
   private static final int TAIL_LINES = 8;
 
@@ -54,8 +54,8 @@ final class LineProcess implements AutoCloseable {
   }
 
   /// Starts a program with empty standard input.
-  static LineProcess start(List<String> command, Consumer<String> output, Consumer<String> errors)
-      throws IOException {
+  public static LineProcess start(
+      List<String> command, Consumer<String> output, Consumer<String> errors) throws IOException {
     String name = command.getFirst().substring(command.getFirst().lastIndexOf('/') + 1);
     return start(name, command, output, errors);
   }
@@ -70,12 +70,12 @@ final class LineProcess implements AutoCloseable {
 
   /// Starts a main class in a JVM that is quick to start, with the libraries of Apache Kafka's
   /// tools and the classes of these tests.
-  static LineProcess java(Class<?> mainClass, List<String> arguments, Consumer<String> output)
-      throws IOException {
+  public static LineProcess java(
+      Class<?> mainClass, List<String> arguments, Consumer<String> output) throws IOException {
     return java(mainClass.getName(), arguments, output);
   }
 
-  static LineProcess java(String mainClass, List<String> arguments, Consumer<String> output)
+  public static LineProcess java(String mainClass, List<String> arguments, Consumer<String> output)
       throws IOException {
     Repository repository = Repository.find();
     Path classes = repository.root().resolve("lab/interop/target/test-classes");
@@ -122,17 +122,17 @@ final class LineProcess implements AutoCloseable {
     }
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return process.isAlive();
   }
 
   /// The last lines of what it printed.
-  String tail() {
+  public String tail() {
     return String.join("\n", tail);
   }
 
   /// SIGKILL; returns when the process is gone and all its output has been read.
-  void kill() throws InterruptedException {
+  public void kill() throws InterruptedException {
     // Not the process's own method, which closes the pipes with what is still in them.
     process.toHandle().destroyForcibly();
     awaitEnd(END_LIMIT);
@@ -141,7 +141,7 @@ final class LineProcess implements AutoCloseable {
   /// SIGTERM, and waits for the process to exit.
   ///
   /// @return the exit code
-  int terminate() throws InterruptedException {
+  public int terminate() throws InterruptedException {
     askToEnd();
     return awaitEnd(END_LIMIT);
   }
@@ -154,7 +154,7 @@ final class LineProcess implements AutoCloseable {
   /// Waits for a program that ends by itself, or was asked to.
   ///
   /// @return the exit code
-  int awaitEnd(Duration limit) throws InterruptedException {
+  public int awaitEnd(Duration limit) throws InterruptedException {
     if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
       process.destroyForcibly();
       throw new AssertionError("did not end within " + limit + "; its last lines:\n" + tail());

@@ -8,7 +8,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /// A producer that keeps writing numbers to all partitions of a topic, some thousand a second, and
 /// tells a [GroupRecorder] what was acknowledged. It waits for a broker that is down.
-final class NumberStream implements AutoCloseable {
+public final class NumberStream implements AutoCloseable {
   private static final int RECORDS_PER_PAUSE = 4;
 
   private final int recordsPerPause;
@@ -20,12 +20,12 @@ final class NumberStream implements AutoCloseable {
   private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicLong acknowledgedCount = new AtomicLong();
 
-  NumberStream(KafkaClients clients, String topic, int partitions, GroupRecorder recorder) {
+  public NumberStream(KafkaClients clients, String topic, int partitions, GroupRecorder recorder) {
     this(clients, topic, partitions, recorder, RECORDS_PER_PAUSE);
   }
 
   /// @param recordsPerPause the maximum number of records sent per millisecond
-  NumberStream(
+  public NumberStream(
       KafkaClients clients,
       String topic,
       int partitions,
@@ -69,7 +69,7 @@ final class NumberStream implements AutoCloseable {
   /// Stops and waits until everything sent is acknowledged.
   ///
   /// @return how many records there are
-  long finish() throws InterruptedException {
+  public long finish() throws InterruptedException {
     stopped.set(true);
     thread.join();
     producer.flush();

@@ -48,7 +48,7 @@ public final class OldTransactionApp {
     }
   }
 
-  static boolean isAborted(int transaction) {
+  public static boolean isAborted(int transaction) {
     return transaction % 3 == 2;
   }
 }

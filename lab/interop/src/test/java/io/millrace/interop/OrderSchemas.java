@@ -4,13 +4,13 @@ import java.util.List;
 
 /// Two compatible versions of a schema in each format. Version 1 has the field `name`, and version
 /// 2 adds `count`.
-final class OrderSchemas {
+public final class OrderSchemas {
   /// Also the names of the topics.
-  static final List<String> FORMATS = List.of("avro", "protobuf", "json");
+  public static final List<String> FORMATS = List.of("avro", "protobuf", "json");
 
   private OrderSchemas() {}
 
-  static String text(String format, int version) {
+  public static String text(String format, int version) {
     String text =
         switch (format) {
           case "avro" ->

@@ -1,6 +1,6 @@
 package io.millrace.interop;
 
-import io.millrace.interop.GroupTest.Protocol;
+import io.millrace.interop.groups.GroupTest.Protocol;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// One worker of an exactly-once pipeline: a member of a group that reads a topic, writes
 /// `f(value)` of each record to another, and commits both in one transaction. It can vanish in the
 /// middle of a transaction.
-final class Pipeline {
+public final class Pipeline {
   private final KafkaClients clients;
   private final Protocol protocol;
   private final String id;
@@ -37,7 +37,7 @@ final class Pipeline {
   ///
   /// @param id the transactional id
   /// @param source the topic to read, and the name of the group
-  Pipeline(KafkaClients clients, Protocol protocol, String id, String source, String sink) {
+  public Pipeline(KafkaClients clients, Protocol protocol, String id, String source, String sink) {
     this.clients = clients;
     this.protocol = protocol;
     this.id = id;
@@ -46,7 +46,7 @@ final class Pipeline {
     this.thread = Thread.ofPlatform().name("pipeline-" + id).start(this::run);
   }
 
-  static String f(String value) {
+  public static String f(String value) {
     return "f(" + value + ")";
   }
 
@@ -159,18 +159,18 @@ final class Pipeline {
 
   /// Stops with an open transaction and without leaving the group, as soon as it has records to
   /// open one with.
-  void crash() throws InterruptedException {
+  public void crash() throws InterruptedException {
     crashed.set(true);
     thread.join();
   }
 
-  void stop() throws InterruptedException {
+  public void stop() throws InterruptedException {
     stopped.set(true);
     thread.join();
   }
 
   /// The exception that the worker failed with.
-  @Nullable Exception failure() {
+  public @Nullable Exception failure() {
     return failure.get();
   }
 }

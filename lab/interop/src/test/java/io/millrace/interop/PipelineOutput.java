@@ -13,9 +13,9 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 ///
 /// @param source the topic that they read, and the name of their group
 /// @param sink the topic that they write
-record PipelineOutput(KafkaClients clients, String source, String sink, int partitions) {
+public record PipelineOutput(KafkaClients clients, String source, String sink, int partitions) {
   /// How many records of the source the group has committed in all.
-  long processedCount() throws Exception {
+  public long processedCount() throws Exception {
     try (var admin = clients.admin()) {
       return admin
           .listConsumerGroupOffsets(source)
@@ -29,7 +29,7 @@ record PipelineOutput(KafkaClients clients, String source, String sink, int part
   }
 
   /// Waits until this many more offsets of the sink are stable.
-  void awaitMore(long more) throws Exception {
+  public void awaitMore(long more) throws Exception {
     var all = KafkaClients.partitions(sink, partitions);
     try (var consumer =
         clients.consumer("isolation.level", "read_committed", "reconnect.backoff.max.ms", 100)) {
@@ -44,7 +44,7 @@ record PipelineOutput(KafkaClients clients, String source, String sink, int part
   }
 
   /// The sink holds `f` of the source, record for record.
-  void assertIsImage() {
+  public void assertIsImage() {
     Map<Integer, List<String>> input = new TreeMap<>();
     for (ConsumerRecord<String, String> record : clients.readAll(source)) {
       input

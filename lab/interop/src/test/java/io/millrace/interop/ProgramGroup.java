@@ -9,12 +9,12 @@ import java.util.List;
 /// A group of external programs: members join, leave and are killed while records are written, and
 /// the broker is killed too if the program tolerates that. Every record must be delivered, and no
 /// partition may have two owners.
-final class ProgramGroup {
+public final class ProgramGroup {
   static final int PARTITIONS = 6;
 
   /// Starts a member that subscribes to the topic in the group of the same name, and reports its
   /// partitions and records to the recorder.
-  interface Program {
+  public interface Program {
     LineProcess start(String name, String topic, GroupRecorder recorder) throws Exception;
   }
 
@@ -26,17 +26,19 @@ final class ProgramGroup {
   private final String topic;
   private final List<Member> members = new ArrayList<>();
 
-  ProgramGroup(NodeProcess broker, GroupRecorder recorder, Program program, String topic) {
+  public ProgramGroup(NodeProcess broker, GroupRecorder recorder, Program program, String topic) {
     this.broker = broker;
     this.recorder = recorder;
     this.program = program;
     this.topic = topic;
   }
 
+  /// Runs the group, and checks what its members have read.
+  ///
   /// @param killBroker whether the broker is killed too
   /// @param droppedByLeaving how many records a member may commit without processing them when it
   ///   leaves
-  void run(boolean killBroker, int droppedByLeaving) throws Exception {
+  public void run(boolean killBroker, int droppedByLeaving) throws Exception {
     var clients = new KafkaClients(broker.bootstrap());
     clients.createTopic(topic, PARTITIONS);
     try (var numbers = new NumberStream(clients, topic, PARTITIONS, recorder)) {

@@ -1,5 +1,6 @@
 package io.millrace.interop;
 
+import io.millrace.interop.clients.KcatTest;
 import io.millrace.nodes.NodeProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,7 +9,7 @@ import java.util.Map;
 
 /// The round trip of [KcatTest] with a big file and both readers for every codec; prints what came
 /// back and how long it took. Usage: `interop/real-file [MEGABYTES]`.
-final class RealFile {
+public final class RealFile {
   private RealFile() {}
 
   public static void main(String[] args) throws Exception {

@@ -22,9 +22,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /// A topic and a share group of the same name that starts at its beginning, for one test.
-record ShareQueue(KafkaClients clients, String name, String group) {
+public record ShareQueue(KafkaClients clients, String name, String group) {
   /// Broker settings that spare tests from waiting.
-  static BrokerProcessExtension broker() {
+  public static BrokerProcessExtension broker() {
     return BrokerProcessExtension.with(
         "group.share.assignment.interval.ms", "0",
         "group.share.min.heartbeat.interval.ms", "100",
@@ -39,13 +39,14 @@ record ShareQueue(KafkaClients clients, String name, String group) {
   }
 
   /// Creates a topic with one partition, and sets settings of the group.
-  static ShareQueue create(KafkaClients clients, String name, String... settings) throws Exception {
+  public static ShareQueue create(KafkaClients clients, String name, String... settings)
+      throws Exception {
     clients.createTopic(name, 1);
     return new ShareQueue(clients, name, name).with(settings);
   }
 
   /// Changes settings of the group, and waits until the broker has them.
-  ShareQueue with(String... namesAndValues) throws Exception {
+  public ShareQueue with(String... namesAndValues) throws Exception {
     Map<String, String> settings = new TreeMap<>(Map.of("share.auto.offset.reset", "earliest"));
     for (int i = 0; i < namesAndValues.length; i += 2) {
       settings.put(namesAndValues[i], namesAndValues[i + 1]);
@@ -69,7 +70,7 @@ record ShareQueue(KafkaClients clients, String name, String group) {
   }
 
   /// Creates a dead-letter topic and makes it the group's.
-  ShareQueue withDeadLetters(String... topicSettings) throws Exception {
+  public ShareQueue withDeadLetters(String... topicSettings) throws Exception {
     List<String> all = new ArrayList<>(List.of("errors.deadletterqueue.group.enable", "true"));
     all.addAll(List.of(topicSettings));
     clients.createTopic(deadLetterTopic(), 1, all.toArray(String[]::new));
@@ -84,7 +85,7 @@ record ShareQueue(KafkaClients clients, String name, String group) {
     return "dlq." + name;
   }
 
-  List<ConsumerRecord<String, String>> awaitDeadLetters(int count) throws Exception {
+  public List<ConsumerRecord<String, String>> awaitDeadLetters(int count) throws Exception {
     KafkaClients.await(
         "there are " + count + " dead letters",
         () -> clients.readAll(deadLetterTopic()).size() >= count);
@@ -92,7 +93,7 @@ record ShareQueue(KafkaClients clients, String name, String group) {
   }
 
   /// Writes batches of records without keys.
-  void produce(int batches, int recordsPerBatch) {
+  public void produce(int batches, int recordsPerBatch) {
     try (var producer = clients.producer("linger.ms", "60000", "batch.size", "500000")) {
       for (int batch = 0; batch < batches; batch++) {
         for (int i = 0; i < recordsPerBatch; i++) {
@@ -106,7 +107,8 @@ record ShareQueue(KafkaClients clients, String name, String group) {
   }
 
   /// Writes records as one batch, and waits for them.
-  void produce(List<ProducerRecord<String, String>> records, String compression) throws Exception {
+  public void produce(List<ProducerRecord<String, String>> records, String compression)
+      throws Exception {
     try (var producer =
         clients.producer(
             "linger.ms",
@@ -127,12 +129,12 @@ record ShareQueue(KafkaClients clients, String name, String group) {
     }
   }
 
-  ShareWire join() throws Exception {
+  public ShareWire join() throws Exception {
     return new ShareWire(clients.bootstrap(), group, name);
   }
 
   /// A consumer that has subscribed, and acknowledges explicitly.
-  KafkaShareConsumer<String, String> consumer(String... namesAndValues) {
+  public KafkaShareConsumer<String, String> consumer(String... namesAndValues) {
     Map<String, Object> settings = new TreeMap<>();
     settings.put("bootstrap.servers", clients.bootstrap());
     settings.put("group.id", group);
@@ -148,8 +150,8 @@ record ShareQueue(KafkaClients clients, String name, String group) {
   }
 
   /// Polls until there are records.
-  static List<ConsumerRecord<String, String>> poll(KafkaShareConsumer<String, String> consumer)
-      throws Exception {
+  public static List<ConsumerRecord<String, String>> poll(
+      KafkaShareConsumer<String, String> consumer) throws Exception {
     List<ConsumerRecord<String, String>> records = new ArrayList<>();
     KafkaClients.await(
         "there are records",
@@ -161,7 +163,7 @@ record ShareQueue(KafkaClients clients, String name, String group) {
   }
 
   /// Waits until the group's stored lag in partition 0 has this value.
-  void awaitLag(long lag) throws Exception {
+  public void awaitLag(long lag) throws Exception {
     try (Admin admin = clients.admin()) {
       KafkaClients.await(
           "the lag is " + lag,
@@ -178,7 +180,7 @@ record ShareQueue(KafkaClients clients, String name, String group) {
   }
 
   /// The headers of a record as `name=value`.
-  static List<String> headers(ConsumerRecord<?, ?> record) {
+  public static List<String> headers(ConsumerRecord<?, ?> record) {
     List<String> headers = new ArrayList<>();
     record
         .headers()

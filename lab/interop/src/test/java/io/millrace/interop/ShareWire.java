@@ -31,11 +31,11 @@ import org.apache.kafka.common.requests.ShareGroupHeartbeatRequest;
 /// A member of a share group that sends single requests with Kafka's message classes, on a
 /// connection of its own. Results are text: `0-4x1 7x2` are acquired offsets with their delivery
 /// counts, and anything else is the name of an error.
-final class ShareWire implements AutoCloseable {
-  static final byte ACCEPT = 1;
-  static final byte RELEASE = 2;
-  static final byte REJECT = 3;
-  static final byte RENEW = 4;
+public final class ShareWire implements AutoCloseable {
+  public static final byte ACCEPT = 1;
+  public static final byte RELEASE = 2;
+  public static final byte REJECT = 3;
+  public static final byte RENEW = 4;
 
   private final Socket socket;
   private final String group;
@@ -44,17 +44,17 @@ final class ShareWire implements AutoCloseable {
   private int correlationId;
 
   /// The epoch of the next request of the share session.
-  int epoch;
+  public int epoch;
 
-  int maxRecords = 500;
-  int maxBytes = 1 << 20;
-  boolean isExact;
+  public int maxRecords = 500;
+  public int maxBytes = 1 << 20;
+  public boolean isExact;
 
   /// The offsets of the records in the batches of the last response.
-  final List<Long> sent = new ArrayList<>();
+  public final List<Long> sent = new ArrayList<>();
 
   /// Joins the group, and waits for partitions of the topic.
-  ShareWire(String bootstrap, String group, String topic) throws Exception {
+  public ShareWire(String bootstrap, String group, String topic) throws Exception {
     this.group = group;
     String[] address = bootstrap.split(":", -1);
     socket = new Socket(address[0], Integer.parseInt(address[1]));
@@ -108,7 +108,7 @@ final class ShareWire implements AutoCloseable {
   }
 
   /// Fetches until there are records or an error.
-  String fetch() throws Exception {
+  public String fetch() throws Exception {
     String[] result = {""};
     KafkaClients.await(
         "there are records",
@@ -120,12 +120,15 @@ final class ShareWire implements AutoCloseable {
   }
 
   /// Fetches from all assigned partitions, and waits briefly.
-  String fetchOnce() throws IOException {
+  public String fetchOnce() throws IOException {
     return fetchOnce(epoch == 0, _ -> {});
   }
 
+  /// Sends one request.
+  ///
   /// @param names whether the request lists the partitions
-  String fetchOnce(boolean names, Consumer<ShareFetchRequestData> change) throws IOException {
+  public String fetchOnce(boolean names, Consumer<ShareFetchRequestData> change)
+      throws IOException {
     var request =
         new ShareFetchRequestData()
             .setGroupId(group)
@@ -189,7 +192,7 @@ final class ShareWire implements AutoCloseable {
   }
 
   /// Removes partition 0 from the share session.
-  String forget() throws IOException {
+  public String forget() throws IOException {
     return fetchOnce(
         false,
         request ->
@@ -202,7 +205,7 @@ final class ShareWire implements AutoCloseable {
   }
 
   /// Acknowledges offsets of partition 0 with a fetch.
-  String acknowledgeAndFetch(long first, long last, byte type) throws IOException {
+  public String acknowledgeAndFetch(long first, long last, byte type) throws IOException {
     var batch =
         new ShareFetchRequestData.AcknowledgementBatch()
             .setFirstOffset(first)
@@ -221,7 +224,7 @@ final class ShareWire implements AutoCloseable {
   }
 
   /// Acknowledges offsets of partition 0, with one type for all or one for each.
-  String acknowledge(long first, long last, Byte... types) throws IOException {
+  public String acknowledge(long first, long last, Byte... types) throws IOException {
     var partition = new ShareAcknowledgeRequestData.AcknowledgePartition().setPartitionIndex(0);
     partition
         .acknowledgementBatches()
@@ -241,7 +244,7 @@ final class ShareWire implements AutoCloseable {
   }
 
   /// Closes the share session, which releases the member's records.
-  String closeSession() throws IOException {
+  public String closeSession() throws IOException {
     String result = acknowledge(new ShareAcknowledgeRequestData().setShareSessionEpoch(-1));
     epoch = 0;
     return result;

@@ -10,16 +10,16 @@ import java.nio.file.Path;
 /// Runs lines of a shell in which `millrace` is the command, and `$LAUNCHER` its path.
 ///
 /// @param folder the working directory, where their output is kept
-record Shell(Path folder, String bootstrap) {
-  record Result(int exitCode, String out, String err) {
-    String good() {
+public record Shell(Path folder, String bootstrap) {
+  public record Result(int exitCode, String out, String err) {
+    public String good() {
       assertThat(exitCode).as(err).isZero();
       assertThat(err).isEmpty();
       return out;
     }
   }
 
-  Result run(String line) throws IOException, InterruptedException {
+  public Result run(String line) throws IOException, InterruptedException {
     Path launcher = Repository.find().root().resolve("bin/millrace");
     Path out = folder.resolve("out");
     Path err = folder.resolve("err");

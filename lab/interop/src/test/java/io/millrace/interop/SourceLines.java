@@ -14,7 +14,7 @@ import java.util.zip.ZipFile;
 /// A file of real lines, each `KEY<tab>LINE`: the non-blank lines of the JDK's sources, with their
 /// first word as the key. For a JDK without sources, its own files are used, in order, as lines of
 /// hexadecimal digits.
-final class SourceLines {
+public final class SourceLines {
   static final char SEPARATOR = '\t';
   private static final int BYTES_PER_HEX_LINE = 40;
 
@@ -23,7 +23,7 @@ final class SourceLines {
   /// Writes at least this many bytes, taking the sources again from their beginning if need be.
   ///
   /// @return the count of lines
-  static long write(Path file, long bytes) throws IOException {
+  public static long write(Path file, long bytes) throws IOException {
     long[] written = {0, 0};
     Path home = Path.of(System.getProperty("java.home"));
     Path sources = home.resolve("lib/src.zip");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// Three node processes for all tests of a class, like [BrokerProcessExtension]'s one. Each is both
 /// broker and controller, with the ids 1 to 3, in racks `rack-1` to `rack-3`. A test must leave all
 /// of them running.
-final class TestCluster implements BeforeAllCallback, AfterAllCallback {
+public final class TestCluster implements BeforeAllCallback, AfterAllCallback {
   /// Otherwise a Kafka broker is declared dead after 9 s.
   private static final Map<String, String> KAFKA_SETTINGS =
       Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "500");
@@ -37,7 +37,7 @@ final class TestCluster implements BeforeAllCallback, AfterAllCallback {
   }
 
   /// Nodes with these settings, in which `{id}` stands for the id of the node.
-  static TestCluster with(String... namesAndValues) {
+  public static TestCluster with(String... namesAndValues) {
     var settings = new TreeMap<String, String>();
     if (!BrokerProcessExtension.kind().isMillrace()) {
       settings.putAll(KAFKA_SETTINGS);
@@ -87,49 +87,49 @@ final class TestCluster implements BeforeAllCallback, AfterAllCallback {
   }
 
   /// A client that lives as long as the cluster.
-  Admin admin() {
+  public Admin admin() {
     return Objects.requireNonNull(admin, "the cluster has not been started");
   }
 
-  ClusterView view() {
+  public ClusterView view() {
     return new ClusterView(admin());
   }
 
-  String bootstrap() {
+  public String bootstrap() {
     return cluster().bootstrap();
   }
 
   /// The addresses of the nodes as controllers.
-  String controllers() {
+  public String controllers() {
     return cluster().controllers();
   }
 
-  String controllerAddress(int id) {
+  public String controllerAddress(int id) {
     return node(id).address().controller();
   }
 
-  KafkaClients clients() {
+  public KafkaClients clients() {
     return new KafkaClients(bootstrap());
   }
 
   /// The node with an id from 1 to 3.
-  NodeProcess node(int id) {
+  public NodeProcess node(int id) {
     return cluster().node(id);
   }
 
   /// Starts a node that has ended and waits until it serves.
-  void start(int id) throws Exception {
+  public void start(int id) throws Exception {
     // Formats the disk if it was wiped, which is a separate step with Kafka.
     node(id).start();
   }
 
   /// Waits until all nodes take part again and every replica of these topics is in sync.
-  void awaitWhole(String... topics) throws Exception {
+  public void awaitWhole(String... topics) throws Exception {
     view().awaitWhole(List.of(topics));
   }
 
   /// Creates a topic whose partitions are on these nodes, the first of each preferred as leader.
-  void createTopic(String topic, List<List<Integer>> replicas, Map<String, String> configs)
+  public void createTopic(String topic, List<List<Integer>> replicas, Map<String, String> configs)
       throws Exception {
     var assignment = new TreeMap<Integer, List<Integer>>();
     replicas.forEach(nodes -> assignment.put(assignment.size(), nodes));
@@ -140,20 +140,20 @@ final class TestCluster implements BeforeAllCallback, AfterAllCallback {
   }
 
   /// Runs one of Kafka's tools and returns what it printed; fails unless it ended with exit code 0.
-  String kafkaTool(String mainClass, String... arguments) throws Exception {
+  public String kafkaTool(String mainClass, String... arguments) throws Exception {
     var all = new ArrayList<>(List.of("--bootstrap-server", bootstrap()));
     all.addAll(List.of(arguments));
     return tool(mainClass, all.toArray(String[]::new));
   }
 
   /// The same with nothing but these arguments.
-  String tool(String mainClass, String... arguments) throws Exception {
+  public String tool(String mainClass, String... arguments) throws Exception {
     Tool tool = KafkaTools.run(mainClass, List.of(arguments)).orFail();
     return tool.output() + tool.errors();
   }
 
   /// The last lines that the nodes printed, for the messages of failures.
-  String outputTails() {
+  public String outputTails() {
     var tails = new StringBuilder();
     for (int id = 1; id <= ClusterView.NODES; id++) {
       tails.append("\nnode ").append(id).append(":\n").append(node(id).outputTail());

@@ -6,11 +6,11 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 
 /// Reads by count, for records that were not acknowledged.
-final class TestReads {
+public final class TestReads {
   private TestReads() {}
 
   /// The first values of partition 0 of a topic, waiting for them.
-  static List<String> values(KafkaClients clients, String topic, int count) {
+  public static List<String> values(KafkaClients clients, String topic, int count) {
     var values = new ArrayList<String>();
     long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
     try (var consumer = clients.consumer()) {

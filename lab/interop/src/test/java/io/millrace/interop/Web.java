@@ -8,18 +8,18 @@ import java.net.http.HttpResponse;
 import java.util.regex.Pattern;
 
 /// Calls the HTTP address of a node. Apostrophes stand for quotes, in requests and in responses.
-record Web(HttpClient http, int port) {
-  Web(int port) {
+public record Web(HttpClient http, int port) {
+  public Web(int port) {
     this(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(), port);
   }
 
-  HttpRequest.Builder request(String path, String... headers) {
+  public HttpRequest.Builder request(String path, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
     return headers.length == 0 ? request : request.headers(headers);
   }
 
-  HttpResponse<String> send(String method, String path, String body, String... headers)
+  public HttpResponse<String> send(String method, String path, String body, String... headers)
       throws IOException, InterruptedException {
     return http.send(
         request(path, headers)
@@ -29,28 +29,28 @@ record Web(HttpClient http, int port) {
   }
 
   /// Returns the status, a space and the body.
-  String call(String method, String path, String body, String... headers)
+  public String call(String method, String path, String body, String... headers)
       throws IOException, InterruptedException {
     HttpResponse<String> response = send(method, path, body, headers);
     return response.statusCode() + " " + response.body().replace('"', '\'').strip();
   }
 
-  String get(String path, String... headers) throws IOException, InterruptedException {
+  public String get(String path, String... headers) throws IOException, InterruptedException {
     return call("GET", path, "", headers);
   }
 
-  String post(String path, String body, String... headers)
+  public String post(String path, String body, String... headers)
       throws IOException, InterruptedException {
     return call("POST", path, body, headers);
   }
 
   /// The body of a request that registers a schema.
-  static String schema(String type, String text) {
+  public static String schema(String type, String text) {
     return "{'schemaType':'" + type + "','schema':'" + text.replace("'", "\\'") + "'}";
   }
 
   /// The first group of a pattern in a text.
-  static String find(String pattern, String text) {
+  public static String find(String pattern, String text) {
     return Pattern.compile(pattern)
         .matcher(text)
         .results()

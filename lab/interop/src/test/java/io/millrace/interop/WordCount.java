@@ -7,10 +7,10 @@ import java.util.Map;
 
 /// [WordCountRun] with a big text and a round of kills for every 5 MB; prints what it found. Usage:
 /// `interop/word-count [MEGABYTES]`.
-final class WordCount {
+public final class WordCount {
   /// A killed application is detected, and its transactions end, within seconds. The changelogs
   /// from which it restores its state are compacted continuously.
-  static final Map<String, String> SETTINGS =
+  public static final Map<String, String> SETTINGS =
       Map.of(
           "log.cleaner.backoff.ms",
           "100",

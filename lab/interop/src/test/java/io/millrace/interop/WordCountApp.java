@@ -79,7 +79,7 @@ public final class WordCountApp {
   }
 
   /// The words of a line: runs of letters and digits, in lower case.
-  static String[] words(String line) {
+  public static String[] words(String line) {
     return Arrays.stream(line.toLowerCase(Locale.ROOT).split("[^\\p{Alnum}]+", -1))
         .filter(word -> !word.isEmpty())
         .toArray(String[]::new);

@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
 /// Publishes a text for [WordCountApp] to count while brokers are killed and restarted. In [#run]
 /// the application is killed too, and a second instance starts and is killed. The counts that a
 /// `read_committed` consumer sees must be correct in the end, and must never decrease or repeat.
-final class WordCountRun {
+public final class WordCountRun {
   private static final String INPUT = "text";
   private static final String OUTPUT = "counts";
   private static final int PARTITIONS = 4;
   private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(150);
 
   /// The result of a run; it passed if there are no violations.
-  record Report(long lines, long words, int kills, List<String> violations) {}
+  public record Report(long lines, long words, int kills, List<String> violations) {}
 
   /// Kills a broker.
-  interface Fault {
+  public interface Fault {
     void strike(int round) throws Exception;
   }
 
@@ -58,7 +58,7 @@ final class WordCountRun {
   /// @param clients of brokers without any topic
   /// @param file the text
   /// @param cacheBytes of the application; with 0 every single increment is a record
-  WordCountRun(KafkaClients clients, Fault fault, Path file, long cacheBytes) {
+  public WordCountRun(KafkaClients clients, Fault fault, Path file, long cacheBytes) {
     this.clients = clients;
     this.fault = fault;
     this.file = file;
@@ -68,7 +68,7 @@ final class WordCountRun {
   /// With one broker, which is killed and started again.
   ///
   /// @param broker started, on a fresh directory
-  static WordCountRun killing(NodeProcess broker, Path file, long cacheBytes) {
+  public static WordCountRun killing(NodeProcess broker, Path file, long cacheBytes) {
     Fault kill =
         _ -> {
           broker.kill();
@@ -78,8 +78,10 @@ final class WordCountRun {
     return new WordCountRun(new KafkaClients(broker.bootstrap()), kill, file, cacheBytes);
   }
 
+  /// Counts with one broker.
+  ///
   /// @param rounds how often the application, a broker and another instance are killed
-  Report run(int rounds) throws Exception {
+  public Report run(int rounds) throws Exception {
     return play(
         reader -> {
           for (int round = 0; round < rounds; round++) {
@@ -97,8 +99,10 @@ final class WordCountRun {
         });
   }
 
+  /// Counts with a cluster.
+  ///
   /// @param rounds how often a broker is killed
-  Report runWithBrokersKilled(int rounds) throws Exception {
+  public Report runWithBrokersKilled(int rounds) throws Exception {
     return play(
         reader -> {
           for (int round = 0; round < rounds; round++) {

@@ -23,7 +23,7 @@ class S3ContractTest extends JdkStoreContract {
   /// A thousand requests take seconds.
   @Override
   @Test
-  @Tag("nightly")
+  @Tag("long")
   @SuppressWarnings("JUnitMethodInvoked") // it only adds the tag
   void manyKeysOfSeveralWritersAreListedInPagesAndDeletedAtOnce() throws Exception {
     super.manyKeysOfSeveralWritersAreListedInPagesAndDeletedAtOnce();

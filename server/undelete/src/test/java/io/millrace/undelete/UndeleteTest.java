@@ -216,7 +216,7 @@ final class UndeleteTest {
       run(scenario, (client, _) -> fill(client, "a", replicas));
       List<String> written = new ArrayList<>();
       String current = "a";
-      for (int round = 0; round < (Boolean.getBoolean("nightly") ? 150 : 15); round++) {
+      for (int round = 0; round < 15 * Integer.getInteger("millrace.rounds", 1); round++) {
         String from = current;
         String to = random.nextBoolean() ? "a" : "b";
         written.add("record " + round);

@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 ///
 /// Checks the guarantees: the order of idempotent producers, committed offsets, and states that
 /// equal their logs. Also, every record is delivered, and no partition has two owners at once.
-final class SimulatedGroupsRun {
+public final class SimulatedGroupsRun {
   private static final String TOPIC = "events";
   private static final int PARTITIONS = 4;
   private static final int PRODUCERS = 2;
@@ -65,7 +65,7 @@ final class SimulatedGroupsRun {
   }
 
   /// Runs a seed and says what happened.
-  static SimulatedSeeds.Result run(long seed) {
+  public static SimulatedSeeds.Result run(long seed) {
     return SimulatedSeeds.replayable(
         SimulatedGroupsTest.class,
         seed,

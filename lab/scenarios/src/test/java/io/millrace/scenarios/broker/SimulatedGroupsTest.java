@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 /// Groups in the simulator: see [SimulatedGroupsRun], whose `main` runs any number of seeds.
 @Timeout(300)
 final class SimulatedGroupsTest {
-  private static final int SEEDS = 20 * Integer.getInteger("millrace.rounds", 1);
+  private static final int SEEDS = 20;
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)

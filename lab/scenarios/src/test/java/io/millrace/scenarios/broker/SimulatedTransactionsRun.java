@@ -34,7 +34,7 @@ import java.util.function.BooleanSupplier;
 /// Checks the broker's guarantees: idempotent producers' order, committed offsets, transactions
 /// that end, exactly-once results; and no transaction is torn by a late request. The expected
 /// output follows from the input log; the actual output is what a `read_committed` consumer gets.
-final class SimulatedTransactionsRun {
+public final class SimulatedTransactionsRun {
   private static final String INPUT = "input";
   private static final String OUTPUT = "output";
   private static final String AUDIT = "audit";
@@ -102,12 +102,12 @@ final class SimulatedTransactionsRun {
   }
 
   /// Runs a seed and says what happened.
-  static SimulatedSeeds.Result run(long seed) {
+  public static SimulatedSeeds.Result run(long seed) {
     return run(seed, Flaw.NONE);
   }
 
   /// Runs a seed with applications that have a bug.
-  static SimulatedSeeds.Result run(long seed, Flaw flaw) {
+  public static SimulatedSeeds.Result run(long seed, Flaw flaw) {
     return SimulatedSeeds.replayable(
         SimulatedTransactionsTest.class,
         seed,

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// as one likes.
 @Timeout(300)
 final class SimulatedTransactionsTest {
-  private static final int SEEDS = 10 * Integer.getInteger("millrace.rounds", 1);
+  private static final int SEEDS = 10;
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A cluster with an object store under faults: see [SimulatedTieringRun].
 class SimulatedTieringTest {
   private static final int SEEDS = 4;
-  private static final int NIGHTLY_SEEDS = 1_000;
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)
@@ -31,12 +29,5 @@ class SimulatedTieringTest {
         assertThat(String.join("\n", summaries)).containsPattern(activity + "=[1-9]");
       }
     }
-  }
-
-  @Tag("nightly")
-  @Test
-  @Timeout(SimulatedSeeds.LIMIT_SECONDS)
-  void noneIsWithManySeeds() throws Exception {
-    SimulatedSeeds.check(SimulatedTieringRun.class, NIGHTLY_SEEDS, SimulatedTieringRun::run);
   }
 }

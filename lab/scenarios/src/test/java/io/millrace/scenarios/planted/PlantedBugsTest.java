@@ -64,14 +64,14 @@ class PlantedBugsTest {
   }
 
   @Test
-  @Tag("nightly")
+  @Tag("long")
   @Timeout(3600)
   void allOthersAreFound() throws Exception {
     find(bug -> RARE.contains(bug) || SIMILAR.contains(bug));
   }
 
   @Test
-  @Tag("nightly")
+  @Tag("long")
   @Timeout(3600)
   void bugsOfTheStoreAreFound() throws Exception {
     find(PlantedBug::needsStore);

@@ -59,7 +59,7 @@ final class SettingsAtTheirEdgesTest {
 
   private static final String TOPIC = "t";
 
-  /// The nightly run starts brokers with all accepted values, other runs with every third.
+  /// `build/test long` starts brokers with all accepted values, other runs with every third.
   private static final int STEP = Integer.getInteger("millrace.rounds", 1) > 1 ? 1 : 3;
 
   @Test

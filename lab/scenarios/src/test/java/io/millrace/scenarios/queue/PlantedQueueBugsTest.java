@@ -30,7 +30,7 @@ class PlantedQueueBugsTest {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("nightly")
+  @Tag("long")
   @Timeout(3600)
   void allAreFound(PlantedQueueBug bug) {
     find(bug);

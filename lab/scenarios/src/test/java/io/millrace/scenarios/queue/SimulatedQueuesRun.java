@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 ///
 /// Producers, members and an operator work while [ClusterNemesis] injects faults and leaders move.
 /// Then all faults are healed, and the group must finish every record within a bounded time.
-final class SimulatedQueuesRun {
+public final class SimulatedQueuesRun {
   private static final int NODES = 3;
   private static final int MEMBERS = 4;
   private static final Duration RECOVERY = Duration.ofSeconds(90);
@@ -85,7 +85,7 @@ final class SimulatedQueuesRun {
   }
 
   /// Runs a seed and says what happened.
-  static SimulatedSeeds.Result run(long seed) {
+  public static SimulatedSeeds.Result run(long seed) {
     return SimulatedSeeds.replayable(
         SimulatedQueuesTest.class,
         seed,

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// happen at any moment. It may end in a restore, or with old disks. Then the faults are healed,
 /// every feature audits the cluster, and a restart must change nothing. The next shift goes on with
 /// whatever is there.
-final class SwarmRun {
+public final class SwarmRun {
   private static final long MAX_STEPS = 5_000_000;
   private static final String OPERATOR = "operator";
 
@@ -85,7 +85,7 @@ final class SwarmRun {
     SimulatedSeeds.run(seeds, SwarmRun::run);
   }
 
-  static SimulatedSeeds.Result run(long seed) {
+  public static SimulatedSeeds.Result run(long seed) {
     return SimulatedSeeds.replayable(
         SwarmTest.class,
         seed,

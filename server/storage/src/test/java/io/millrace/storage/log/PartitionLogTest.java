@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class PartitionLogTest {
-  /// Nightly runs test every position; other runs use a step that cycles through the positions in a
-  /// byte or field.
+  /// `build/test long` tests every position; other runs use a step that cycles through the
+  /// positions in a byte or field.
   private static final int STEP = Integer.getInteger("millrace.rounds", 1) > 1 ? 1 : 7;
 
   @TempDir Path path;

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The effects of a crash on the last write, byte by byte.
 final class CrashTest {
-  /// Nightly runs test every position; other runs use a step that cycles through the positions in a
-  /// byte or field.
+  /// `build/test long` tests every position; other runs use a step that cycles through the
+  /// positions in a byte or field.
   private static final int STEP = Integer.getInteger("millrace.rounds", 1) > 1 ? 1 : 7;
 
   private static final int FLUSHED = 5;

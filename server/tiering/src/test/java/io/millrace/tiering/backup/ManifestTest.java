@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The stored format of a manifest. Every later version has to read these bytes.
 final class ManifestTest {
-  private static final int SEEDS = Boolean.getBoolean("nightly") ? 1_000 : 100;
+  private static final int SEEDS = 100 * Integer.getInteger("millrace.rounds", 1);
   private static final Uuid ARCHIVE = new Uuid(0xa1, 0xa2);
   private static final Uuid TOPIC = new Uuid(0xb1, 0xb2);
 

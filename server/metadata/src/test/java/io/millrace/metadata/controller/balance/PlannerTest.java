@@ -187,7 +187,7 @@ final class PlannerTest {
     grow(100, 10_000);
   }
 
-  @Tag("nightly")
+  @Tag("long")
   @Test
   void thousandBrokersWithAMillionReplicasGrowByAQuarter() {
     grow(1_000, 333_400);

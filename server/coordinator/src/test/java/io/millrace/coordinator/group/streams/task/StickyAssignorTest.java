@@ -187,7 +187,7 @@ final class StickyAssignorTest {
   }
 
   @Test
-  @Tag("nightly")
+  @Tag("long")
   void theLargestTopologyIsAssigned() {
     List<Subtopology> topology =
         IntStream.range(0, 50).mapToObj(i -> new Subtopology("s" + i, 1_000, true)).toList();

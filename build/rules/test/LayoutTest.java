@@ -1,0 +1,167 @@
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Checks the rules of CONTRIBUTING.md that concern several modules, or tests.
+final class LayoutTest {
+  private static final int MAX_TYPES_IN_A_PACKAGE = 40;
+
+  /// The list of features, and their commands.
+  private static final Set<String> USERS_OF_FEATURES = Set.of("server/main", "cli");
+
+  private static final Set<String> TAGS =
+      Set.of("slow", "interop", "deploy", "chaos", "long", "seeds");
+
+  private static final Pattern SOURCE =
+      Pattern.compile("(.*)/src/(main|test)/java/(.*)/(\\w+)\\.java");
+  private static final Pattern FEATURE = Pattern.compile("class \\w+ implements Feature\\b");
+  private static final Pattern IMPORT =
+      Pattern.compile("(?m)^import (?:static )?([a-z0-9.]+)\\.[A-Z]");
+  private static final Pattern TAG = Pattern.compile("@Tag\\(\"(\\w*)");
+
+  private record Source(
+      String module, boolean isTest, String packageName, String name, String text) {}
+
+  @Test
+  void theProjectFollowsTheRules() throws IOException {
+    List<Source> sources = read(Path.of("../.."));
+    assertThat(featuresByPackage(sources)).containsValue("server/queue");
+    assertThat(violations(sources)).isEmpty();
+  }
+
+  @Test
+  void violationsAreFound(@TempDir Path root) throws IOException {
+    write(root, "server/queue/src/main/java/q/Queues.java", "class Queues implements Feature {}");
+    write(root, "server/main/src/main/java/m/All.java", "import q.Queues;");
+    write(root, "server/broker/src/main/java/b/Core.java", "import q.Queues;");
+    write(root, "server/broker/src/test/java/b/CoreTest.java", "@Tag(\"weekly\")");
+    write(root, "server/broker/src/test/java/c/Contract.java", "@Tag(\"long\")");
+    for (int i = 0; i < MAX_TYPES_IN_A_PACKAGE; i++) {
+      write(root, "server/broker/src/test/java/b/T" + i + ".java", "");
+    }
+    assertThat(violations(read(root)))
+        .satisfiesExactlyInAnyOrder(
+            each ->
+                assertThat(each)
+                    .startsWith("Core in server/broker imports from the feature server/queue"),
+            each -> assertThat(each).startsWith("CoreTest has the unknown tag weekly"),
+            each -> assertThat(each).startsWith("Contract has the tag long"),
+            each ->
+                assertThat(each).startsWith("The test package b in server/broker has 41 types"));
+  }
+
+  private static void write(Path root, String file, String text) throws IOException {
+    Files.createDirectories(root.resolve(file).getParent());
+    Files.writeString(root.resolve(file), text);
+  }
+
+  private static List<String> violations(List<Source> sources) {
+    List<String> violations = new ArrayList<>();
+    Map<String, String> features = featuresByPackage(sources);
+    Map<String, Integer> sizes = new TreeMap<>();
+    for (Source source : sources) {
+      if (source.isTest) {
+        sizes.merge(source.packageName + " in " + source.module, 1, Integer::sum);
+        checkTags(source, violations);
+      } else if (!USERS_OF_FEATURES.contains(source.module)) {
+        checkImports(source, features, violations);
+      }
+    }
+    sizes.forEach(
+        (name, size) -> {
+          if (size > MAX_TYPES_IN_A_PACKAGE) {
+            violations.add(
+                "The test package %s has %d types, and the maximum is %d. Split it by subject."
+                    .formatted(name, size, MAX_TYPES_IN_A_PACKAGE));
+          }
+        });
+    return violations;
+  }
+
+  private static void checkImports(
+      Source source, Map<String, String> features, List<String> violations) {
+    for (Matcher imported = IMPORT.matcher(source.text); imported.find(); ) {
+      String feature = features.get(imported.group(1));
+      if (feature != null && !feature.equals(source.module)) {
+        violations.add(
+            "%s in %s imports from the feature %s. Let the feature register a hook instead."
+                .formatted(source.name, source.module, feature));
+      }
+    }
+  }
+
+  /// `build/test` finds the tests of a part by the text of their tag, in classes named `*Test`.
+  private static void checkTags(Source source, List<String> violations) {
+    for (Matcher tag = TAG.matcher(source.text); tag.find(); ) {
+      if (!TAGS.contains(tag.group(1))) {
+        violations.add(
+            "%s has the unknown tag %s. Use a part of build/test, or slow."
+                .formatted(source.name, tag.group(1)));
+      } else if (!tag.group(1).equals("slow") && !source.name.endsWith("Test")) {
+        violations.add(
+            "%s has the tag %s, where no part finds it. Tag the test classes."
+                .formatted(source.name, tag.group(1)));
+      }
+    }
+  }
+
+  private static Map<String, String> featuresByPackage(List<Source> sources) {
+    List<Source> main = sources.stream().filter(source -> !source.isTest).toList();
+    List<String> modules =
+        main.stream()
+            .filter(source -> FEATURE.matcher(source.text).find())
+            .map(Source::module)
+            .toList();
+    Map<String, String> features = new TreeMap<>();
+    main.stream()
+        .filter(source -> modules.contains(source.module))
+        .forEach(source -> features.put(source.packageName, source.module));
+    return features;
+  }
+
+  private static List<Source> read(Path root) throws IOException {
+    List<Source> sources = new ArrayList<>();
+    Files.walkFileTree(
+        root,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+            // Other modules write there while this test runs.
+            return directory.endsWith("target") || directory.endsWith(".git")
+                ? FileVisitResult.SKIP_SUBTREE
+                : FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+              throws IOException {
+            Matcher name = SOURCE.matcher(root.relativize(file).toString());
+            if (name.matches()) {
+              sources.add(
+                  new Source(
+                      name.group(1),
+                      name.group(2).equals("test"),
+                      name.group(3).replace('/', '.'),
+                      name.group(4),
+                      Files.readString(file)));
+            }
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return sources;
+  }
+}

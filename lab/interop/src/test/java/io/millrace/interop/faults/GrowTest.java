@@ -1,0 +1,268 @@
+package io.millrace.interop.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.millrace.bench.ClusterView;
+import io.millrace.bench.Tool;
+import io.millrace.bench.peer.Repository;
+import io.millrace.interop.BrokerProcessExtension;
+import io.millrace.interop.KafkaClients;
+import io.millrace.interop.KafkaTools;
+import io.millrace.nodes.NodeAddress;
+import io.millrace.nodes.NodeLog;
+import io.millrace.nodes.NodeProcess;
+import io.millrace.nodes.NodeProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Clusters whose nodes are added and removed as the README describes. Millrace only: each broker
+/// has its own way to replicate the metadata.
+@Timeout(120)
+@Tag("interop")
+final class GrowTest {
+  private static final TopicPartition KEPT = new TopicPartition("kept", 0);
+
+  private final Repository repository = Repository.find();
+  private final Path folder = repository.root().resolve("lab/interop/target/brokers/GrowTest");
+  private final List<NodeAddress> nodes = NodeAddress.free(3);
+
+  /// Starts like Kafka's sample configuration: one controller that knows of no other, and a broker
+  /// that knows of this one.
+  @Test
+  void onlyControllerIsReplacedWhileItsBrokerRuns() throws Exception {
+    assumeThat(BrokerProcessExtension.kind().isMillrace()).isTrue();
+    BrokerProcessExtension.deleteRecursively(folder);
+    String known = nodes.get(1).controller();
+    String broker = "PLAINTEXT://" + nodes.getFirst().bootstrap();
+    try (NodeProcess controller = controller(2);
+        NodeProcess other = controller(3);
+        NodeProcess serving =
+            node(
+                1,
+                Map.of(
+                    "process.roles",
+                    "broker",
+                    "listeners",
+                    broker,
+                    "controller.quorum.bootstrap.servers",
+                    known))) {
+      controller.start();
+      serving.start();
+      var clients = new KafkaClients(serving.bootstrap());
+      clients.createTopic("kept", 1);
+      produce(clients, "one");
+      awaitStatus("1 +serving .*follows, 0 records of lag");
+      awaitStatus("2 +controller .*leads");
+
+      join(other, 3);
+      KafkaClients.await("the removal of node 2", () -> removeVoter(2).exitCode() == 0);
+      assertThat(controller.stop()).isZero();
+
+      clients.createTopic("new", 1);
+      produce(clients, "two");
+      assertThat(clients.readAll("kept")).hasSize(2);
+      assertThat(other.stop()).isZero();
+      assertThat(cluster("status").output()).contains("NO CONTROLLER", "0 without a leader");
+      other.start();
+      assertThat(serving.stop()).isZero();
+    }
+  }
+
+  private NodeProcess controller(int id) throws IOException {
+    NodeAddress node = nodes.get(id - 1);
+    return node(
+        id,
+        Map.of(
+            "process.roles",
+            "controller",
+            "listeners",
+            "CONTROLLER://" + node.controller(),
+            "controller.quorum.bootstrap.servers",
+            nodes.get(1).controller()));
+  }
+
+  @Test
+  void nodeThatWasAloneBecomesTheFirstOfThree() throws Exception {
+    assumeThat(BrokerProcessExtension.kind().isMillrace()).isTrue();
+    BrokerProcessExtension.deleteRecursively(folder);
+    String clusterId;
+    try (NodeProcess alone =
+        node(1, Map.of("listeners", "PLAINTEXT://" + nodes.getFirst().bootstrap()))) {
+      alone.start();
+      var clients = new KafkaClients(alone.bootstrap());
+      clients.createTopic("kept", 1);
+      produce(clients, "alone");
+      clusterId = clusterId(clients);
+      alone.stop();
+    }
+
+    try (NodeProcess first =
+            node(1, Map.of("controller.quorum.voters", NodeAddress.voters(nodes.subList(0, 1))));
+        NodeProcess second = joining(2);
+        NodeProcess third = joining(3)) {
+      first.start();
+      join(second, 2);
+      join(third, 3);
+
+      var others = new KafkaClients(nodes.get(1).bootstrap() + "," + nodes.get(2).bootstrap());
+      assertThat(clusterId(others)).isEqualTo(clusterId);
+      try (Admin admin = others.admin()) {
+        KafkaClients.await(
+            "three brokers", () -> admin.describeCluster().nodes().get().size() == 3);
+        assertThat(cluster("replicate", "--factor", "3").output())
+            .contains("every partition has at least 3 replicas in sync");
+        assertThat(replicas(admin)).hasSize(3).startsWith(1);
+        assertThat(admin.describeMetadataQuorum().quorumInfo().get().voters()).hasSize(3);
+      }
+      // The others keep the metadata and the records, and can do without it.
+      first.kill();
+      produce(others, "without the first");
+      assertThat(others.readAll("kept"))
+          .extracting(ConsumerRecord::value)
+          .containsExactly("alone", "without the first");
+      others.createTopic("new", 1);
+
+      first.start();
+      loseAndJoinAgain(third, 3);
+      assertThat(drainThird().errors()).contains("such as kept-0: add a broker");
+      try (Admin admin = others.admin()) {
+        place(admin, 3, 1);
+        assertThat(drainThird().output()).contains("broker 3 holds nothing");
+        assertThat(replicas(admin)).containsExactly(2, 1);
+      }
+      cluster("remove-voter", "3").orFail();
+      awaitStatus("3 +draining .*follows, 0 records of lag");
+      assertThat(cluster("can-stop", "2").exitCode()).isOne();
+      cluster("move", "kept", "0", "--to", "1,2").orFail();
+      assertThat(cluster("remove", "3").orFail().output()).contains("node 3 is removed");
+      assertThat(third.awaitStop()).isZero();
+      assertThat(cluster("status").output()).contains("2 voters, 2 brokers");
+      assertThat(cluster("balance").output()).contains("the balancer is on", "placed by hand");
+      third.launch();
+      assertThatThrownBy(third::awaitReady).hasMessageContaining("was removed from its cluster");
+      assertThat(others.readAll("kept")).hasSize(2);
+      assertThat(first.stop()).isZero();
+      assertThat(second.stop()).isZero();
+    }
+  }
+
+  private NodeProcess joining(int id) throws IOException {
+    String known = nodes.getFirst().controller();
+    return node(id, Map.of("controller.quorum.bootstrap.servers", known));
+  }
+
+  private NodeProcess node(int id, Map<String, String> settings) throws IOException {
+    NodeAddress node = nodes.get(id - 1);
+    var all = new TreeMap<>(BrokerProcessExtension.kind().settings());
+    all.put("node.id", Integer.toString(id));
+    all.put("listeners", node.listeners());
+    all.putAll(settings);
+    Path own = Files.createDirectories(folder.resolve("node-" + id));
+    return new NodeProcess(
+        node,
+        NodeProgram.millrace(repository.launcher(), own.resolve("data"), all),
+        own,
+        new NodeLog(own.resolve("server.log")));
+  }
+
+  /// Starts a node, which waits until it is made a voter, and makes it one.
+  private void join(NodeProcess process, int id) throws Exception {
+    process.launch();
+    String voter = id + "@" + nodes.get(id - 1).controller();
+    KafkaClients.await(
+        "node " + id + " votes", () -> cluster("add-voter", "--voter", voter).exitCode() == 0);
+    process.awaitReady();
+  }
+
+  /// A voter that has lost its disk has forgotten its votes: it must not wait to be added as if it
+  /// were new.
+  private void loseAndJoinAgain(NodeProcess process, int id) throws Exception {
+    process.kill();
+    BrokerProcessExtension.deleteRecursively(process.dataDirectory());
+    process.launch();
+    assertThatThrownBy(process::awaitReady)
+        .hasMessageContaining("node %d votes in the metadata quorum".formatted(id));
+
+    removeVoter(id).orFail();
+    join(process, id);
+  }
+
+  private Tool removeVoter(int id) throws Exception {
+    var remove =
+        List.of(
+            "--bootstrap-server",
+            nodes.getFirst().bootstrap(),
+            "remove-controller",
+            "--controller-id",
+            Integer.toString(id),
+            "--controller-directory-id",
+            Uuid.ZERO_UUID.toString());
+    return KafkaTools.run("org.apache.kafka.tools.MetadataQuorumCommand", remove);
+  }
+
+  private void awaitStatus(String line) throws Exception {
+    Pattern wanted = Pattern.compile(line);
+    KafkaClients.await(line, () -> wanted.matcher(cluster("status").output()).find());
+  }
+
+  private Tool drainThird() throws Exception {
+    return cluster("drain", "--broker", "3");
+  }
+
+  private Tool cluster(String command, String... options) throws Exception {
+    var all = new ArrayList<>(List.of(repository.launcher().toString(), "cluster", command));
+    all.addAll(List.of("--bootstrap", nodes.getFirst().bootstrap()));
+    all.addAll(List.of(options));
+    return Tool.run(all);
+  }
+
+  /// Gives the topic replicas on these nodes, and waits until they are in sync.
+  private static void place(Admin admin, Integer... wanted) throws Exception {
+    var target = Optional.of(new NewPartitionReassignment(List.of(wanted)));
+    admin.alterPartitionReassignments(Map.of(KEPT, target)).all().get();
+    KafkaClients.await(
+        "replicas on " + List.of(wanted), () -> replicas(admin).equals(List.of(wanted)));
+    new ClusterView(admin).awaitInSync(List.of(KEPT.topic()));
+  }
+
+  private static List<Integer> replicas(Admin admin) throws Exception {
+    TopicDescription topic =
+        admin.describeTopics(List.of(KEPT.topic())).allTopicNames().get().get(KEPT.topic());
+    return Objects.requireNonNull(topic).partitions().getFirst().replicas().stream()
+        .map(Node::id)
+        .toList();
+  }
+
+  private static void produce(KafkaClients clients, String value) throws Exception {
+    try (var producer = clients.producer("reconnect.backoff.max.ms", 100)) {
+      producer.send(new ProducerRecord<>(KEPT.topic(), KEPT.partition(), null, value)).get();
+    }
+  }
+
+  private static String clusterId(KafkaClients clients) throws Exception {
+    try (Admin admin = clients.admin()) {
+      return admin.describeCluster().clusterId().get();
+    }
+  }
+}

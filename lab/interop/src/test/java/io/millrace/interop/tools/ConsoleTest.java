@@ -1,0 +1,209 @@
+package io.millrace.interop.tools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.bench.Tool;
+import io.millrace.bench.peer.Repository;
+import io.millrace.client.Client;
+import io.millrace.interop.BrokerProcessExtension;
+import io.millrace.interop.ShareQueue;
+import io.millrace.nodes.FreePorts;
+import io.millrace.nodes.LocalCluster;
+import io.millrace.nodes.NodeAddress;
+import io.millrace.nodes.NodeLog;
+import io.millrace.nodes.NodeProcess;
+import io.millrace.nodes.NodeProgram;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The console of a broker in a real browser, and what it refuses.
+@Timeout(180)
+@Tag("interop")
+final class ConsoleTest {
+  private static final int PORT = FreePorts.next();
+  private static final Path INTEROP = Repository.find().root().resolve("lab/interop");
+  private static final Path SCRIPTS = INTEROP.resolve("target/console");
+
+  @RegisterExtension
+  static final BrokerProcessExtension BROKER =
+      BrokerProcessExtension.with("http.listeners", "http://127.0.0.1:" + PORT);
+
+  @BeforeAll
+  static void installScripts() throws Exception {
+    Files.createDirectories(SCRIPTS);
+    for (String file :
+        List.of(
+            "package.json",
+            "package-lock.json",
+            "browser.js",
+            "use.js",
+            "sign-in.js",
+            "cluster.js")) {
+      Files.copy(
+          INTEROP.resolve("console").resolve(file),
+          SCRIPTS.resolve(file),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
+    Tool.run(
+            List.of(
+                "npm",
+                "ci",
+                "--prefix",
+                SCRIPTS.toString(),
+                "--prefer-offline",
+                "--ignore-scripts",
+                "--no-audit",
+                "--no-fund"))
+        .orFail();
+  }
+
+  @Test
+  void peopleDoTheirWorkInTheBrowser() throws Exception {
+    Map<String, Object> client = Map.of("bootstrap.servers", BROKER.bootstrap());
+    try (Admin admin = Admin.create(client);
+        var producer =
+            new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+      admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+      for (int i = 1; i <= 500; i++) {
+        var _ = producer.send(new ProducerRecord<>("orders", "order-" + i + ".", "of " + i));
+      }
+      producer.flush();
+      admin
+          .alterConsumerGroupOffsets(
+              "packers", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)))
+          .all()
+          .get();
+    }
+    rejectAMail();
+    play("use.js", "http://127.0.0.1:" + PORT);
+  }
+
+  @Test
+  void usersSignInOverTlsAndTheirAclsDecide() throws Exception {
+    Path keys = Repository.find().root().resolve("lib/security/src/test/resources/keys");
+    String address = "https://127.0.0.1:" + FreePorts.next();
+    try (NodeProcess node =
+        BrokerProcessExtension.create(
+            "ConsoleTest-secure",
+            Map.of(
+                "http.listeners", address,
+                // Only the listener's name says that it is plaintext.
+                "listener.security.protocol.map", "PLAINTEXT:SASL_SSL",
+                "ssl.keystore.location", keys.resolve("server.pem").toString(),
+                "ssl.truststore.location", keys.resolve("ca.pem").toString(),
+                "sasl.enabled.mechanisms", "SCRAM-SHA-512",
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "initial.administrator", "admin:secret"))) {
+      node.start();
+      play("sign-in.js", address);
+    }
+  }
+
+  @Test
+  void aPartitionMovesAndAFailedBrokerNeedsAttention(@TempDir Path folder) throws Exception {
+    List<NodeAddress> addresses = NodeAddress.free(3);
+    List<NodeProcess> nodes = new ArrayList<>();
+    List<String> consoles = new ArrayList<>();
+    for (NodeAddress address : addresses) {
+      consoles.add("http://127.0.0.1:" + FreePorts.next());
+      Map<String, String> settings = new TreeMap<>(address.settings(addresses));
+      settings.put("http.listeners", consoles.getLast());
+      Path own = Files.createDirectories(folder.resolve("node-" + address.id()));
+      NodeProgram program =
+          NodeProgram.millrace(Repository.find().launcher(), own.resolve("data"), settings);
+      nodes.add(new NodeProcess(address, program, own, new NodeLog(own.resolve("server.log"))));
+    }
+    try (LocalCluster cluster = new LocalCluster(nodes)) {
+      cluster.start();
+      try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
+        admin.createTopics(List.of(new NewTopic("single", Map.of(0, List.of(2))))).all().get();
+      }
+      play("cluster.js", consoles.getFirst(), Long.toString(cluster.node(3).handle().pid()));
+    }
+  }
+
+  /// Runs a script of `lab/interop/console`, which does what a user would.
+  private static void play(String script, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(List.of("node", SCRIPTS.resolve(script).toString()));
+    command.addAll(List.of(arguments));
+    Tool.run(command).orFail();
+  }
+
+  /// Leaves the share group `mailing` with one dead letter.
+  private static void rejectAMail() throws Exception {
+    ShareQueue queue =
+        ShareQueue.create(BROKER.clients(), "mailing", "share.order", "key").withDeadLetters();
+    try (Client client = Client.connect(BROKER.bootstrap())) {
+      client.topic("mailing").send("ann", "hello");
+      client
+          .queue("mailing", "mailing")
+          .limit(1)
+          .rejectIf(_ -> true)
+          .start(
+              _ -> {
+                throw new IllegalStateException("on purpose");
+              });
+      queue.awaitLag(0);
+      var _ = queue.awaitDeadLetters(1);
+    }
+  }
+
+  /// Another site in the same browser can address the console, but cannot send the header that a
+  /// change needs. A site that uses DNS rebinding sends its own host name.
+  @Test
+  void otherSitesAreRefused() throws Exception {
+    String create = "POST /api/create-topic?topic=stolen HTTP/1.0\r\n";
+    assertThat(ask(create + "Host: 127.0.0.1:" + PORT + "\r\n\r\n")).startsWith("HTTP/1.1 403");
+    assertThat(ask(create + "Host: evil.example\r\nX-Millrace-Console: 1\r\n\r\n"))
+        .startsWith("HTTP/1.1 403");
+    assertThat(ask("GET /api/topics HTTP/1.0\r\nHost: evil.example\r\n\r\n"))
+        .startsWith("HTTP/1.1 403");
+    assertThat(ask("GET /api/topics HTTP/1.0\r\nSec-Fetch-Site: cross-site\r\n\r\n"))
+        .startsWith("HTTP/1.1 403");
+    assertThat(ask("GET /api/topics HTTP/1.0\r\nHost: localhost:" + PORT + "\r\n\r\n"))
+        .startsWith("HTTP/1.1 200")
+        .doesNotContain("stolen");
+  }
+
+  @Test
+  void mistakesAreExplained() throws Exception {
+    assertThat(ask("GET /api/records?topic=missing HTTP/1.0\r\n\r\n"))
+        .contains("{\"error\":\"", "missing");
+    assertThat(ask("GET /api/records HTTP/1.0\r\n\r\n")).contains("topic is missing");
+    String record = "{\"value\":}";
+    assertThat(
+            ask(
+                "POST /api/send?topic=x HTTP/1.0\r\nX-Millrace-Console: 1\r\nContent-Length: %d\r\n\r\n%s"
+                    .formatted(record.length(), record)))
+        .contains("{\"error\":\"");
+  }
+
+  private static String ask(String request) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), PORT)) {
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+}
