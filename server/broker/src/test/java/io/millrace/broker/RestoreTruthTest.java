@@ -8,6 +8,8 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RestoreClusterResponse;
 import io.millrace.simulator.SimulatedDisk;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.segment.LogSegments;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -119,6 +121,35 @@ final class RestoreTruthTest {
       site.restore(
           archive, Instant.parse(problem.replaceAll(".*--until (\\S+) .*", "$1")).toEpochMilli());
       assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 10));
+    }
+  }
+
+  @Test
+  void aSegmentThatWasPutBackIsNoLossWhenItIsDeleted() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      writeTen(site, Map.of("internal.segment.bytes", "1000"));
+      SimulatedCluster.Node node = site.leader("plain");
+      LogSegments segments = site.log(node, "plain").view().segments();
+      Path file = segments.get(1).file().path();
+      long end = segments.get(2).baseOffset();
+      SimulatedDisk disk = node.host().disk();
+      node.stop();
+      pass(site, 5);
+      byte[] content = disk.content(file).orElseThrow();
+      disk.tamper(file, Optional.empty());
+      node.restart();
+      pass(site, 30);
+      node.stop();
+      pass(site, 5);
+      disk.tamper(Path.of(file + LogNames.RESTORED), Optional.of(content));
+      node.restart();
+      pass(site, 30);
+      assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 10));
+
+      site.run(client -> client.admin().topics().trim(Map.of(PLAIN, end)));
+      site.awaitBackup();
+
+      assertThat(site.status().problems()).isEmpty();
     }
   }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The file `lost-offsets` of a log: the offsets whose records were lost with part of a segment,
 /// one range per line. It shows the operator what is missing, and tells a start without a
@@ -62,6 +63,25 @@ public final class LostOffsets {
               .filter(range -> !range.isEmpty())
               .toList());
     }
+  }
+
+  /// Removes offsets whose records the log has again. Once these are deleted or compacted, they
+  /// would look lost.
+  public static void remove(Disk disk, Path directory, List<OffsetRange> restored)
+      throws IOException {
+    List<OffsetRange> left = read(disk, directory).orElse(List.of());
+    for (OffsetRange gone : restored) {
+      left =
+          left.stream()
+              .flatMap(
+                  range ->
+                      Stream.of(
+                          new OffsetRange(range.from(), Math.min(range.to(), gone.from())),
+                          new OffsetRange(Math.max(range.from(), gone.to()), range.to())))
+              .filter(range -> !range.isEmpty())
+              .toList();
+    }
+    write(disk, directory, merged(left));
   }
 
   /// Merges the offsets into as few ranges as possible, in offset order.

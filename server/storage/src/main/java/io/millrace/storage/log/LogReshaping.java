@@ -250,6 +250,7 @@ public final class LogReshaping {
     } finally {
       lock.unlock();
     }
-    LostOffsets.truncateAt(home.host().disk(), path, offset);
+    // After a reset, earlier offsets are missing because the source has deleted them.
+    LostOffsets.truncateAt(home.host().disk(), path, isReset ? 0 : offset);
   }
 }

@@ -73,7 +73,9 @@ public final class RestoredSegments {
       runs.addAll(taken);
       runs.sort(Comparator.comparingLong(run -> run.offsets().from()));
       replace(live, base, runs);
-      LOG.warn("restored offsets {} from {}", taken.stream().map(Run::offsets).toList(), restored);
+      List<OffsetRange> offsets = taken.stream().map(Run::offsets).toList();
+      LostOffsets.remove(disk, directory, offsets);
+      LOG.warn("restored offsets {} from {}", offsets, restored);
     }
     disk.delete(restored);
     disk.forceDirectory(directory);

@@ -107,6 +107,30 @@ final class LossReportTest {
     assertLacks(List.of(), List.of());
   }
 
+  @Test
+  void restoredRecordsAreNotMissedWhenTheyAreDeleted() throws IOException {
+    Files.move(segment(6, ""), temporary.resolve("backup"));
+    assertLacks(List.of(6L, 7L, 8L), List.of(new OffsetRange(6, 9)));
+    Files.copy(temporary.resolve("backup"), segment(6, LogNames.RESTORED));
+    try (LogDirectory directory = Fixture.open(copy)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      log.noteCommitted(BATCHES);
+      log.followLogStartOffset(9);
+      assertThat(log.logStartOffset()).isEqualTo(9);
+      assertThat(LossReport.of(log)).isEmpty();
+    }
+  }
+
+  @Test
+  void aLogThatRestartsAtTheStartOfItsLeaderHasLostNothing() throws IOException {
+    Files.delete(segment(3, ""));
+    try (LogDirectory directory = Fixture.open(copy)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      log.truncateFullyAndStartAt(6);
+      assertThat(LossReport.of(log)).isEmpty();
+    }
+  }
+
   /// An empty batch from the leader covers the offsets of a lost tail, so that they are not reused.
   @Test
   void offsetsThatWereSkippedStaySkipped() throws IOException {
