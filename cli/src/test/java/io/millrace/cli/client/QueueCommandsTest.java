@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.ClientCommands;
 import io.millrace.cli.Millrace;
 import io.millrace.client.Subscription;
+import io.millrace.protocol.Uuid;
 import io.millrace.test.TestBroker;
 import java.io.IOException;
 import java.io.InputStream;
@@ -273,6 +274,20 @@ final class QueueCommandsTest {
     assertThat(advice.err()).doesNotContain("--copy-gone");
     assertThat(typed("group redrive table --copy-gone").run()).isOne();
     assertThat(typed("consume table").good()).isEqualTo("new\n");
+  }
+
+  @Test
+  void aLetterFindsItsRecordInATopicThatARestoreHasGivenANewId() {
+    reject("restored", "a:1");
+    Uuid id = broker.client().describe("restored").id();
+    Uuid before = new Uuid(id.mostSignificantBits(), ~id.leastSignificantBits());
+    typed(
+            "produce dlq.earlier -H __dlq.errors.group=restored -H __dlq.errors.topic=restored -H __dlq.errors.partition=0 -H __dlq.errors.offset=0 -H millrace.dlq.topic.id="
+                + before)
+        .input("1")
+        .good();
+    assertThat(typed("group redrive restored --dead-letters dlq.earlier").good())
+        .containsPattern("redriven +1");
   }
 
   @Test

@@ -19,6 +19,12 @@ public record Uuid(long mostSignificantBits, long leastSignificantBits)
     return new Uuid(~mostSignificantBits, leastSignificantBits);
   }
 
+  /// Whether two topic ids stand for the same records. A restore that gives a topic a new id keeps
+  /// its first half.
+  public boolean hasSameOrigin(Uuid other) {
+    return mostSignificantBits == other.mostSignificantBits;
+  }
+
   /// Parses what [#toString] prints. Throws `IllegalArgumentException` for anything else.
   public static Uuid parse(String text) {
     byte[] bytes = Base64.getUrlDecoder().decode(text);

@@ -52,7 +52,7 @@ record Letter(
 
   /// Whether the record was in this topic, and not in an earlier one with its name.
   boolean isFrom(TopicView topic) {
-    return (topicId == null || topicId.equals(topic.id()))
+    return (topicId == null || topicId.hasSameOrigin(topic.id()))
         && source.partition() < topic.partitions().size();
   }
 

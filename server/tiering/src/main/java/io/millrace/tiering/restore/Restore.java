@@ -111,10 +111,6 @@ public record Restore(
     return new Uuid(original.mostSignificantBits(), host.entropy().nextLong());
   }
 
-  private static boolean isFrom(Topic present, Topic original) {
-    return present.id().mostSignificantBits() == original.id().mostSignificantBits();
-  }
-
   /// The broker settings that the restored topics will get their defaults from.
   private Config defaultsAfter(Backup backup) {
     List<MetadataRecord> restored = new ArrayList<>();
@@ -221,7 +217,7 @@ public record Restore(
       Optional<Topic> present = image.topic(name);
       if (present.isEmpty()) {
         missing.add(each);
-      } else if (isFrom(present.get(), each.topic())) {
+      } else if (present.get().id().hasSameOrigin(each.topic().id())) {
         requireSameEnds(each, present.get().id(), image);
         if (image.archive().of(present.get().id()).values().stream()
             .flatMap(partition -> partition.extents().stream())
