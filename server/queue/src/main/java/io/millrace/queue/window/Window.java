@@ -423,6 +423,9 @@ public final class Window {
   public void finishDead(long offset) {
     for (Run run : runs.isolate(offset, offset)) {
       if (run.state == RecordState.WAITING_FOR_DEAD_LETTER_TOPIC) {
+        if (!policy.deadLetters().isSet() && run.outcome != Status.REJECTED) {
+          losses.add(Loss.Cause.EXHAUSTED, offset, offset);
+        }
         store(run, Status.FINISHED);
       }
     }

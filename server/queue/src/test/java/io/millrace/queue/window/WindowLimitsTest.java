@@ -164,6 +164,23 @@ final class WindowLimitsTest {
   }
 
   @Test
+  void aDeadRecordIsReportedIfItsGroupGivesUpTheDeadLetterTopic() {
+    TestWindow queue =
+        new TestWindow(
+            "errors.deadletterqueue.topic.name", "dlq", "share.delivery.count.limit", "2");
+    queue.append(1, Run.NO_KEY, -1);
+    for (int i = 0; i < 2; i++) {
+      queue.fetch("a", 1);
+      queue.acknowledge("a", 0, 0, Acknowledgement.Type.RELEASE);
+      queue.store();
+    }
+    assertThat(queue.window.hasDeadRecords()).isTrue();
+    queue.window.setPolicy(new TestWindow().policy);
+    queue.window.finishDead(0);
+    assertThat(queue.losses.take()).containsExactly(new Loss(Loss.Cause.EXHAUSTED, 1, 0, 0));
+  }
+
+  @Test
   void locksBeginWhenTheFetchHasReadItsBatches() {
     TestWindow queue = new TestWindow();
     queue.append(1, Run.NO_KEY, -1);
