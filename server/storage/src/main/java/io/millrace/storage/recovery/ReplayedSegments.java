@@ -168,19 +168,17 @@ final class ReplayedSegments implements Closeable {
     }
     closeDownTo(MAX_OPEN - 1);
     try {
-      boolean isLost = !mayLackFrames && !disk.exists(path) && wasActive(place);
-      Disk.File opened =
-          disk.open(path, isLost ? Disk.OpenMode.CREATE_IF_MISSING : Disk.OpenMode.EXISTING);
-      if (isLost) {
-        LOG.warn("{} was missing, and is written again from the journal", path);
-        disk.forceDirectory(directory.resolve(place.log()));
-      }
-      open.put(path, opened);
-      return opened;
+      open.put(path, disk.open(path, Disk.OpenMode.EXISTING));
     } catch (NoSuchFileException e) {
-      missing.add(path);
-      return null;
+      if (mayLackFrames || !wasActive(place)) {
+        missing.add(path);
+        return null;
+      }
+      LOG.warn("{} was missing, and is written again from the journal", path);
+      open.put(path, disk.open(path, Disk.OpenMode.CREATE_IF_MISSING));
+      disk.forceDirectory(directory.resolve(place.log()));
     }
+    return open.get(path);
   }
 
   /// Whether no later segment follows a missing one. Retention and compaction never delete the last
