@@ -236,6 +236,31 @@ final class DistributionIT {
     assertThat(Files.size(used)).isEqualTo(size).isPositive();
   }
 
+  /// Its servers would write archives to the store of the real one, or join its quorum.
+  @Test
+  void theTrainingRunGetsNoSettingsFromTheEnvironment() throws Exception {
+    Path copy = Files.createDirectories(directory.resolve("copy/cli/target"));
+    output(Map.of(), List.of("cp", "-r", LIBRARIES.resolve("..").toString(), copy + "/millrace"));
+    Path launcher =
+        Files.copy(
+            LAUNCHER,
+            Files.createDirectories(directory.resolve("copy/bin")).resolve("millrace"),
+            StandardCopyOption.COPY_ATTRIBUTES);
+    Path jdk = directory.resolve("jdk");
+    Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
+    Files.copy(Path.of(System.getProperty("java.home"), "release"), jdk.resolve("release"));
+    Files.writeString(java, "#!/bin/sh\necho \"$* in $MILLRACE_REMOTE_STORAGE_URL.\"\nexit 1\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    Map<String, String> environment =
+        Map.of(
+            "JAVA_HOME", jdk.toString(),
+            "MILLRACE_AOT_LOG", "1",
+            "MILLRACE_REMOTE_STORAGE_URL", "file:///store");
+    try (Command command = start(environment, launcher, "aot-cache")) {
+      assertThat(command.result().err()).contains("cli.Training", " in .");
+    }
+  }
+
   private Command start(Map<String, String> environment, Path launcher, String... args)
       throws IOException {
     List<String> command = new ArrayList<>(List.of(launcher.toString()));
