@@ -75,6 +75,8 @@ public final class GroupMember implements AutoCloseable {
         (subscribing, listener) -> subscribing.subscribe(List.of(topic), listener));
   }
 
+  /// Starts a member.
+  ///
   /// @param subscribe subscribes the consumer, with the listener
   public static GroupMember of(
       String name,

@@ -34,7 +34,7 @@ record LogLosses(Site site) {
     PartitionArchive after = before.after(change);
     if (after.start() > before.start() && !before.extents().isEmpty()) {
       for (OffsetRange lost : LostOffsets.read(site.host().disk(), log.path()).orElse(List.of())) {
-        // Retention passes older holes later, and does not stop at their ends.
+        // The backup keeps the records of a hole until the start of the log passes over it.
         if (lost.to() == after.start() && lost.from() < before.end()) {
           dropped.add(new OffsetRange(Math.max(lost.from(), before.start()), lost.to()));
         }
