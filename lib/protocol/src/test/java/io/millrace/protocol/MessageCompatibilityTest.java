@@ -22,10 +22,14 @@ class MessageCompatibilityTest {
   /// Requests and responses of our own, which Kafka does not have.
   private static final int OWN_MESSAGES = 46;
 
+  /// The values of our own tagged fields.
+  private static final int OWN_DATA = 7;
+
   @Test
   void everyMessageIsCovered() throws Exception {
     assertThat(KafkaMessages.all()).hasSizeGreaterThan(190);
-    assertThat(KafkaMessages.generatedCount()).isEqualTo(KafkaMessages.all().size() + OWN_MESSAGES);
+    assertThat(KafkaMessages.generatedCount())
+        .isEqualTo(KafkaMessages.all().size() + OWN_MESSAGES + OWN_DATA);
   }
 
   static List<KafkaMessages.Pair> messages() throws Exception {
@@ -99,7 +103,8 @@ class MessageCompatibilityTest {
     }
   }
 
-  /// Compares field by field; Kafka has a method of the same name for each of ours.
+  /// Compares field by field; Kafka has a method of the same name for each of ours, except for our
+  /// own tagged fields.
   private static void assertSame(String what, @Nullable Object ours, @Nullable Object kafkas)
       throws ReflectiveOperationException {
     if (ours == null || kafkas == null) {
@@ -132,6 +137,9 @@ class MessageCompatibilityTest {
       case Record record -> {
         for (RecordComponent component : record.getClass().getRecordComponents()) {
           String name = component.getName();
+          if (OwnFieldsTest.isOwn(record.getClass(), name)) {
+            continue;
+          }
           Object value = component.getAccessor().invoke(record);
           Object other = kafkas.getClass().getMethod(name).invoke(kafkas);
           if (other == null && RecordData.EMPTY.equals(value)) {
