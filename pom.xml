@@ -41,6 +41,7 @@
     <module>server/cluster</module>
     <module>server/ops</module>
     <module>lab/checker</module>
+    <module>lab/workloads</module>
     <module>server/broker</module>
     <module>server/queue</module>
     <module>server/registry</module>
@@ -307,6 +308,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-main</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-workloads</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -20,6 +20,10 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
+      <artifactId>millrace-workloads</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
       <artifactId>millrace-checker</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -59,7 +63,7 @@
         <executions>
           <execution>
             <id>class-path</id>
-            <phase>generate-resources</phase>
+            <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>

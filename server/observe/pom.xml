@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-checker</artifactId>
+      <artifactId>millrace-workloads</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

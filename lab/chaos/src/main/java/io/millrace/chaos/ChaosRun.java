@@ -9,6 +9,7 @@ import io.millrace.chaos.workload.ClusterView;
 import io.millrace.chaos.workload.ColdReads;
 import io.millrace.chaos.workload.FinalRead;
 import io.millrace.chaos.workload.Keys;
+import io.millrace.chaos.workload.OwnClients;
 import io.millrace.chaos.workload.Queues;
 import io.millrace.chaos.workload.Recording;
 import io.millrace.chaos.workload.Session;
@@ -79,6 +80,7 @@ final class ChaosRun {
     Clients clients = new Clients(cluster.bootstrap());
     Keys keys = new Keys();
     Session session = session(random.nextLong(), clients, keys);
+    OwnClients own = new OwnClients(session);
     List<String> anomalies = new ArrayList<>();
     List<String> skipped = new ArrayList<>();
     List<Scenario> possible = new ArrayList<>();
@@ -96,7 +98,7 @@ final class ChaosRun {
       Stage stage = new Stage(cluster, view, random.split());
       nemesis = new Nemesis(stage, session, possible, out);
       Workload workload = new Workload(session, isOwnOnly);
-      workload.start(settings.rate(), random.split());
+      workload.start(own, settings.rate(), random.split());
       Queues queues =
           new Queues(
               session,
@@ -116,7 +118,7 @@ final class ChaosRun {
       cluster.healAll();
       awaitRecovery(cluster, view, anomalies);
       coldReads.ifPresent(ColdReads::awaitColdPartitions);
-      readAll(cluster, session, anomalies);
+      readAll(cluster, session, own, anomalies);
       if (!isOwnOnly) {
         summaries.addAll(queues.finish());
       }
@@ -160,11 +162,12 @@ final class ChaosRun {
     behind.forEach(text -> anomalies.add("under-replicated after heal: " + text));
   }
 
-  private void readAll(Cluster cluster, Session session, List<String> anomalies) throws Exception {
+  private void readAll(Cluster cluster, Session session, OwnClients own, List<String> anomalies)
+      throws Exception {
     // The groups have to catch up.
     Session last = session.withOwnEnd();
     Workload members = new Workload(last, isOwnOnly);
-    members.startLastMembers(new SplittableRandom(1));
+    members.startLastMembers(own, new SplittableRandom(1));
     FinalRead finalRead = new FinalRead(last, members.pipelineOutputs());
     String missing = finalRead.run();
     anomalies.addAll(finalRead.pipelineAnomalies());
@@ -174,6 +177,7 @@ final class ChaosRun {
         node.dumpThreads();
       }
     }
+    members.checkOwnGroups(own);
     members.stop();
   }
 

@@ -1,5 +1,10 @@
 package io.millrace.interop;
 
+import io.millrace.checker.Action;
+import io.millrace.checker.Checker;
+import io.millrace.checker.Event;
+import io.millrace.checker.History;
+import io.millrace.checker.Mop;
 import io.millrace.nodes.NodeProcess;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +15,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
@@ -26,8 +30,6 @@ public final class KillRun {
   /// The result of a run; it passed if there are no violations.
   public record Report(long acknowledged, List<Duration> restarts, List<String> violations) {}
 
-  private record Acknowledged(int partition, long number, long offset) {}
-
   /// What happens once per round.
   public interface Fault {
     /// Injects the fault and recovers from it, except for effects that the next round may find.
@@ -40,7 +42,7 @@ public final class KillRun {
   private final String topic;
   private final Fault fault;
   private final SplittableRandom random;
-  private final Queue<Acknowledged> acknowledged = new ConcurrentLinkedQueue<>();
+  private final Queue<Mop.Write> acknowledged = new ConcurrentLinkedQueue<>();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
   private final AtomicLongArray acknowledgedCounts = new AtomicLongArray(PARTITIONS);
   private final AtomicBoolean stopped = new AtomicBoolean();
@@ -107,6 +109,7 @@ public final class KillRun {
     for (long number = 0; !stopped.get() && failures.isEmpty(); number++) {
       long sent = number;
       int partition = (int) (number % PARTITIONS);
+
       try {
         var _ =
             producer.send(
@@ -115,7 +118,9 @@ public final class KillRun {
                   if (e != null) {
                     failures.add("record " + sent + " on partition " + partition + ": " + e);
                   } else {
-                    acknowledged.add(new Acknowledged(partition, sent, metadata.offset()));
+                    acknowledged.add(
+                        new Mop.Write(
+                            partition, sent, metadata.offset(), 0, (int) (sent / PARTITIONS)));
                     acknowledgedCounts.incrementAndGet(partition);
                   }
                 });
@@ -144,37 +149,29 @@ public final class KillRun {
     }
   }
 
-  /// Every send was acknowledged or is in `failures`, so each partition must hold exactly what was
-  /// acknowledged, in rising order.
+  /// Every send was acknowledged or is in `failures`, so the checker knows all writes.
   private List<String> violations() {
-    var violations = new ArrayList<String>(failures);
-    List<List<Long>> found = new ArrayList<>();
-    for (int i = 0; i < PARTITIONS; i++) {
-      found.add(new ArrayList<>());
+    if (!failures.isEmpty()) {
+      return failures.stream().limit(20).toList();
     }
-    for (ConsumerRecord<String, String> record : clients.readAll(topic)) {
-      List<Long> numbers = found.get(record.partition());
-      long number = Long.parseLong(record.key());
-      if (record.offset() != numbers.size()) {
-        violations.add("offset " + record.offset() + " follows " + (numbers.size() - 1));
-      }
-      if (!numbers.isEmpty() && number <= numbers.getLast()) {
-        violations.add(
-            "partition %d: %d after %d, at offset %d"
-                .formatted(record.partition(), number, numbers.getLast(), record.offset()));
-      }
-      numbers.add(number);
+    History history = new History();
+    // The writes count as concurrent: their sequence numbers give their order.
+    List<Mop.Write> writes = List.copyOf(acknowledged);
+    for (int i = 0; i < writes.size(); i++) {
+      history.invoke(0, i + 1, Action.Work.send(writes.get(i)));
     }
-    for (Acknowledged one : acknowledged) {
-      List<Long> numbers = found.get(one.partition());
-      if (one.offset() >= numbers.size() || numbers.get((int) one.offset()) != one.number()) {
-        violations.add("lost or moved: " + one);
-      }
+    for (int i = 0; i < writes.size(); i++) {
+      history.complete(0, i + 1, Event.Type.OK, Action.Work.send(writes.get(i)));
     }
-    long foundCount = found.stream().mapToLong(List::size).sum();
-    if (failures.isEmpty() && foundCount != acknowledged.size()) {
-      violations.add(foundCount + " records found, " + acknowledged.size() + " acknowledged");
-    }
-    return violations.size() > 20 ? violations.subList(0, 20) : violations;
+    history.invoke(0, 0, Action.Work.poll());
+    Mop.Read[] reads =
+        clients.readAll(topic).stream()
+            .map(
+                record ->
+                    new Mop.Read(record.partition(), record.offset(), Long.parseLong(record.key())))
+            .toArray(Mop.Read[]::new);
+    history.complete(0, 0, Event.Type.OK, Action.Work.poll(reads));
+    var report = Checker.checkWithFinalReads(history);
+    return report.isClean() ? List.of() : List.of(report.toString());
   }
 }

@@ -2,8 +2,8 @@ package io.millrace.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.fixture.ClientScenario;
 import io.millrace.broker.fixture.ClientWire.Exchange;
+import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.client.Client;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.ClusterSettings;
@@ -37,7 +37,7 @@ final class ClientMetricsPushTest {
 
   private record Push(boolean isLast, Map<String, Long> values) {}
 
-  private final ClientScenario scenario = new ClientScenario(1);
+  private final ClusterFixture scenario = new ClusterFixture(1);
 
   /// The pushes that the broker has accepted.
   private final List<Push> pushes = new ArrayList<>();
@@ -64,7 +64,7 @@ final class ClientMetricsPushTest {
         new ClusterSettings(
             scenario.cluster.addresses(),
             "admin",
-            ClientScenario.LIMIT,
+            ClusterFixture.LIMIT,
             false,
             ClientSecurity.NONE);
     try (Cluster admin = new Cluster(scenario.host, settings)) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.millrace.broker.fixture.ClientScenario;
 import io.millrace.broker.fixture.ClientWire;
+import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.ProductClients;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
 import io.millrace.client.Client;
@@ -47,7 +47,7 @@ final class UndeleteTest {
     void run(Client client, Topics topics) throws IOException, InterruptedException;
   }
 
-  private static void run(ClientScenario scenario, Program program, ClientWire.Tap... taps) {
+  private static void run(ClusterFixture scenario, Program program, ClientWire.Tap... taps) {
     scenario.run(
         () -> {
           try (Client client =
@@ -78,27 +78,27 @@ final class UndeleteTest {
         .toList();
   }
 
-  private static void restart(ClientScenario scenario, List<Node> nodes) {
+  private static void restart(ClusterFixture scenario, List<Node> nodes) {
     nodes.forEach(Node::restart);
-    scenario.simulation.runUntil(scenario.cluster::isWhole, ClientScenario.LIMIT);
+    scenario.simulation.runUntil(scenario.cluster::isWhole, ClusterFixture.LIMIT);
   }
 
-  private static void loseAllPower(ClientScenario scenario) {
+  private static void loseAllPower(ClusterFixture scenario) {
     scenario.cluster.nodes().forEach(Node::crash);
     restart(scenario, scenario.cluster.nodes());
   }
 
-  private static void stop(ClientScenario scenario, Node node) {
+  private static void stop(ClusterFixture scenario, Node node) {
     node.kill();
     scenario.simulation.runUntil(
         () -> !scenario.cluster.image().broker(node.id()).orElseThrow().isActive(),
-        ClientScenario.LIMIT);
+        ClusterFixture.LIMIT);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void recordsSettingsAndOffsetsSurvivePowerFailures(int replicas) {
-    try (ClientScenario scenario = new ClientScenario(3)) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
       run(
           scenario,
           (client, topics) -> {
@@ -141,7 +141,7 @@ final class UndeleteTest {
 
   @Test
   void topicsOfOneNameKeepTheirOwnRecordsAndOffsets() {
-    try (ClientScenario scenario = new ClientScenario(3)) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
       run(
           scenario,
           (client, topics) -> {
@@ -171,7 +171,7 @@ final class UndeleteTest {
   @ParameterizedTest
   @CsvSource({"true, false", "false, true", "true, true"})
   void aBrokerThatWasDownCatchesUp(boolean missesDelete, boolean missesUndelete) {
-    try (ClientScenario scenario = new ClientScenario(3)) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
       Node node = scenario.cluster.node(3);
       run(scenario, (client, _) -> fill(client, "a", 3, "1", "2"));
       if (missesDelete) {
@@ -212,7 +212,7 @@ final class UndeleteTest {
   @ValueSource(ints = {1, 3})
   void nothingIsLostInACrash(int replicas) {
     SplittableRandom random = new SplittableRandom(replicas);
-    try (ClientScenario scenario = new ClientScenario(3)) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
       run(scenario, (client, _) -> fill(client, "a", replicas));
       List<String> written = new ArrayList<>();
       String current = "a";
@@ -240,7 +240,7 @@ final class UndeleteTest {
         scenario.simulation.runFor(Duration.ofMillis(random.nextInt(4_000)));
         victims.forEach(Node::restart);
         scenario.simulation.runUntil(
-            () -> operator.isDone() && scenario.cluster.isWhole(), ClientScenario.LIMIT);
+            () -> operator.isDone() && scenario.cluster.isWhole(), ClusterFixture.LIMIT);
         run(
             scenario,
             (client, topics) -> {
@@ -257,7 +257,7 @@ final class UndeleteTest {
     }
   }
 
-  private static void deleteAndUndelete(ClientScenario scenario, String from, String to)
+  private static void deleteAndUndelete(ClusterFixture scenario, String from, String to)
       throws InterruptedException {
     try (Client client = scenario.connect()) {
       Topics topics = client.admin().topics();
@@ -272,7 +272,7 @@ final class UndeleteTest {
 
   @Test
   void theOnlyCopyIsWaitedFor() {
-    try (ClientScenario scenario = new ClientScenario(3)) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
       run(scenario, (client, _) -> fill(client, "a", 1, "1"));
       Node node =
           scenario.cluster.node(scenario.cluster.image().partition(A).orElseThrow().leader());
@@ -298,7 +298,7 @@ final class UndeleteTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void aCopyThatLacksFilesDoesNotCount(int damaged) {
-    try (ClientScenario scenario = new ClientScenario(3)) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
       run(
           scenario,
           (client, topics) -> {
@@ -337,7 +337,7 @@ final class UndeleteTest {
   })
   void anOpenTransactionEndsAsItDidElsewhere(
       boolean commits, boolean isBackFirst, String name, boolean isOldProtocol) {
-    try (ClientScenario scenario = new ClientScenario(3)) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
       run(
           scenario,
           (client, topics) -> {
@@ -382,8 +382,8 @@ final class UndeleteTest {
 
   @Test
   void aShareGroupGoesOnWhereItWas() {
-    try (ClientScenario scenario =
-        new ClientScenario(
+    try (ClusterFixture scenario =
+        new ClusterFixture(
             1,
             "share.coordinator.state.topic.num.partitions",
             "1",
@@ -419,8 +419,8 @@ final class UndeleteTest {
   @Test
   void theOldestTopicsGoFirstWhenADiskIsShortAndTheRestWhenTheirTimeIsOver() {
     int reserve = 400_000;
-    try (ClientScenario scenario =
-        new ClientScenario(
+    try (ClusterFixture scenario =
+        new ClusterFixture(
             3,
             "deleted.topic.retention.ms",
             "30000",

@@ -18,9 +18,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /// Reads every partition from its beginning to its end. Repeats that until all acknowledged records
-/// were seen and the groups have handled everything, or until the time is up.
+/// were seen and the pipeline has copied everything, or until the time is up.
 public final class FinalRead {
-  private static final Duration LIMIT = Duration.ofSeconds(200);
+  static final Duration LIMIT = Duration.ofSeconds(200);
   private static final long STALLED_NS = 20_000_000_000L;
 
   private final Session session;
@@ -129,10 +129,6 @@ public final class FinalRead {
           return "the pipeline has not copied %d records to %s-%d"
               .formatted(uncopied.size(), output, i);
         }
-      }
-      Set<Long> committed = seen.get(session.keys().of(Keys.TRANSACTIONAL, i));
-      if (!committed.stream().allMatch(session.recording()::isHandled)) {
-        return "group-own has not handled all records of partition " + i;
       }
     }
     return "";

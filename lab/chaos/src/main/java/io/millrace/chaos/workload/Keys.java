@@ -27,6 +27,9 @@ public final class Keys {
 
   public Keys() {
     for (String topic : TOPICS) {
+      if (topic.equals(OWN_PIPE_OUT)) {
+        continue; // its records are positions, which their pipeline checks itself
+      }
       for (int i = 0; i < PARTITIONS; i++) {
         TopicPartition partition = new TopicPartition(topic, i);
         numbers.put(partition, partitions.size());

@@ -7,6 +7,7 @@ import io.millrace.checker.Mop;
 import io.millrace.client.record.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 
 /// Records what consumers do as operations, and checks each record.
@@ -69,21 +70,26 @@ final class Reads {
     }
     List<Mop> mops = new ArrayList<>();
     for (StoredRecord<byte[], byte[]> record : records) {
-      String place = record.place();
-      byte[] value = record.value();
-      int key = session.keys().of(record.topic(), record.partition());
-      try {
-        Payload payload = Payload.decode(value == null ? new byte[0] : value);
-        if (payload.key() != key || payload.run() != session.run()) {
-          session.recording().anomaly("misrouted", place + " holds " + payload);
-        }
-        mops.add(new Mop.Read(key, record.offset(), payload.value()));
-      } catch (IllegalArgumentException e) {
-        session.recording().anomaly("corrupt", place + ": " + e.getMessage());
-      }
+      check(session, record).ifPresent(mops::add);
     }
     session
         .recording()
         .add(process, invokedNs, Event.Type.OK, new Work(mops, false, committed, rebalanced));
+  }
+
+  /// Returns the step for reading a record; empty if the record is corrupt.
+  static Optional<Mop.Read> check(Session session, StoredRecord<byte[], byte[]> record) {
+    byte[] value = record.value();
+    int key = session.keys().of(record.topic(), record.partition());
+    try {
+      Payload payload = Payload.decode(value == null ? new byte[0] : value);
+      if (payload.key() != key || payload.run() != session.run()) {
+        session.recording().anomaly("misrouted", record.place() + " holds " + payload);
+      }
+      return Optional.of(new Mop.Read(key, record.offset(), payload.value()));
+    } catch (IllegalArgumentException e) {
+      session.recording().anomaly("corrupt", record.place() + ": " + e.getMessage());
+      return Optional.empty();
+    }
   }
 }

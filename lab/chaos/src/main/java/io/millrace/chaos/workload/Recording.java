@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,7 +27,7 @@ public final class Recording {
   private final Queue<Done> operations = new ConcurrentLinkedQueue<>();
   private final Queue<String> anomalies = new ConcurrentLinkedQueue<>();
   private final Map<Long, Long> sources = new ConcurrentHashMap<>();
-  private final Set<Long> handled = ConcurrentHashMap.newKeySet();
+
   private final AtomicInteger processes = new AtomicInteger();
   private final AtomicLong acknowledged = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
@@ -54,12 +53,6 @@ public final class Recording {
     }
   }
 
-  /// Adds work whose outcome the client never reports. The report does not count it as
-  /// indeterminate.
-  void addUnobserved(int process, long invokedNs, Action.Work work) {
-    operations.add(new Done(process, invokedNs, System.nanoTime(), Event.Type.INFO, work));
-  }
-
   private AtomicLong counter(Event.Type type) {
     return switch (type) {
       case OK -> acknowledged;
@@ -76,15 +69,6 @@ public final class Recording {
   /// The value in the input of which this value is a copy; -1 if there is none.
   long sourceOf(long value) {
     return sources.getOrDefault(value, -1L);
-  }
-
-  /// Records that the group of [OwnMember#reader] has handled a value.
-  void handled(long value) {
-    handled.add(value);
-  }
-
-  boolean isHandled(long value) {
-    return handled.contains(value);
   }
 
   public void anomaly(String kind, String text) {

@@ -1,5 +1,6 @@
 package io.millrace.chaos.workload;
 
+import io.millrace.workloads.ProductGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -9,51 +10,67 @@ public final class Workload {
   private static final long END_MS = 60_000;
 
   private final Session session;
+
   private final boolean isOwnOnly;
   private final List<Thread> threads = new ArrayList<>();
 
   /// @param isOwnOnly whether to leave out Kafka's producers and consumers
   public Workload(Session session, boolean isOwnOnly) {
     this.session = session;
+
     this.isOwnOnly = isOwnOnly;
   }
 
-  public void start(int rate, SplittableRandom random) {
+  public void start(OwnClients own, int rate, SplittableRandom random) {
     int each = Math.max(1, rate / Keys.PLAIN.size());
     for (String topic : Keys.PLAIN) {
       start(
           "write-" + topic,
           isOwnOnly || topic.equals(Keys.OF_OWN_CLIENT)
-              ? new OwnProducer(session, topic, each, random.split())
+              ? own.producer(session, topic, each, random.split())
               : new PlainProducer(session, topic, each, random.split()));
     }
-    start("transactions-2", new OwnTransactions(session, "transactions-2", random.split()));
-    start("own-read-committed", new OwnReader(session, true, random.split()));
-    start("own-read-uncommitted", new OwnReader(session, false, random.split()));
+    start("transactions-2", own.transactions(session, "transactions-2", random.split()));
+    start("own-read-committed", own.reader(session, true, random.split()));
+    start("own-read-uncommitted", own.reader(session, false, random.split()));
     for (int i = 1; i <= 2; i++) {
-      start("own-group-" + i, OwnMember.reader(session, random.split()));
-      start("own-pipeline-" + i, OwnMember.pipeline(session, random.split()));
+      startOwnMembers(own, "-" + i, random);
     }
     start("end-offsets", new EndOffsets(session));
     if (isOwnOnly) {
-      start("transactions-1", new OwnTransactions(session, "transactions-1", random.split()));
+      start("transactions-1", own.transactions(session, "transactions-1", random.split()));
     } else {
       startKafkaClients(random);
     }
   }
 
   /// Starts a member of each group that has to catch up after the last fault.
-  public void startLastMembers(SplittableRandom random) {
-    start("own-group-last", OwnMember.reader(session, random.split()));
-    start("own-pipeline-last", OwnMember.pipeline(session, random.split()));
+  public void startLastMembers(OwnClients own, SplittableRandom random) {
+    startOwnMembers(own, "-last", random);
     if (!isOwnOnly) {
       start("pipeline-last", new Pipeline(session, "pipeline-1", random.split()));
     }
   }
 
-  /// The topics that the pipelines write.
+  private void startOwnMembers(OwnClients own, String suffix, SplittableRandom random) {
+    own.groups()
+        .forEach(group -> start(group.name() + suffix, own.member(session, group, random.split())));
+  }
+
+  /// Checks the results of the groups of Millrace's own client, once they have caught up.
+  public void checkOwnGroups(OwnClients own) throws InterruptedException {
+    for (ProductGroup group : own.groups()) {
+      start("check of " + group.name(), own.check(session, group));
+      if (!threads.getLast().join(FinalRead.LIMIT)) {
+        session.recording().anomaly("unseen", group.name() + " does not catch up");
+        threads.getLast().interrupt();
+      }
+    }
+  }
+
+  /// The topics that the pipelines of Kafka's clients write.
   public List<String> pipelineOutputs() {
-    return isOwnOnly ? List.of(Keys.OWN_PIPE_OUT) : List.of(Keys.OWN_PIPE_OUT, Keys.PIPE_OUT);
+    return isOwnOnly ? List.of() : List.of(Keys.PIPE_OUT);
   }
 
   private void startKafkaClients(SplittableRandom random) {
@@ -81,7 +98,7 @@ public final class Workload {
                 () -> {
                   try {
                     task.run();
-                  } catch (RuntimeException e) {
+                  } catch (RuntimeException | AssertionError e) {
                     session.recording().anomaly("client", name + " failed with " + e);
                     e.printStackTrace();
                   }

@@ -2,7 +2,6 @@ package io.millrace.scenarios.broker;
 
 import io.millrace.broker.fixture.ClientWire.Exchange;
 import io.millrace.broker.fixture.ClientWire.Tap;
-import io.millrace.broker.fixture.ProductGroup;
 import io.millrace.client.internal.group.ClassicAssignments;
 import io.millrace.protocol.MessageReader;
 import io.millrace.protocol.message.ApiKey;
@@ -18,6 +17,7 @@ import io.millrace.protocol.message.SyncGroupRequest;
 import io.millrace.protocol.message.SyncGroupResponse;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
+import io.millrace.workloads.ProductGroup;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.EnumSet;

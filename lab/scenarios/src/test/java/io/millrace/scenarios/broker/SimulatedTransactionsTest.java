@@ -3,8 +3,8 @@ package io.millrace.scenarios.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.SimulatedSeeds;
-import io.millrace.scenarios.workload.ProductPipeline;
-import io.millrace.scenarios.workload.ProductPipeline.Flaw;
+import io.millrace.workloads.ProductPipeline;
+import io.millrace.workloads.ProductPipeline.Flaw;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;

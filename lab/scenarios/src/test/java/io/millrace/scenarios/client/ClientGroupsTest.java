@@ -2,8 +2,8 @@ package io.millrace.scenarios.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.fixture.ClientScenario;
 import io.millrace.broker.fixture.ClientWire.Tap;
+import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.ProductClients;
 import io.millrace.client.Client;
 import io.millrace.client.Consumption;
@@ -82,7 +82,7 @@ final class ClientGroupsTest {
             committed.put(partition.committedOffset(), partition.committedLeaderEpoch());
           }
         };
-    try (ClientScenario scenario = new ClientScenario(2)) {
+    try (ClusterFixture scenario = new ClusterFixture(2)) {
       scenario.run(
           () -> {
             try (Client client = scenario.connect(commits)) {
@@ -102,7 +102,7 @@ final class ClientGroupsTest {
   /// to offset 2 (KIP-320).
   @Test
   void aMemberRewindsIfTheLogHasLostWhatWasCommitted() {
-    try (ClientScenario scenario = new ClientScenario(2)) {
+    try (ClusterFixture scenario = new ClusterFixture(2)) {
       scenario.run(
           () -> {
             List<Long> handled = new ArrayList<>();
@@ -145,7 +145,7 @@ final class ClientGroupsTest {
                 answer -> hasSkipped.compareAndSet(false, answer.skipAssignment()));
           }
         };
-    try (ClientScenario scenario = new ClientScenario(1)) {
+    try (ClusterFixture scenario = new ClusterFixture(1)) {
       scenario.run(
           () -> {
             try (Client client = scenario.connect(ProductClients.CLASSIC_GROUPS, joins)) {
@@ -175,8 +175,8 @@ final class ClientGroupsTest {
   @ParameterizedTest
   @EnumSource
   void quietOffsetsOfFixedPartitionsLastWhileTheProgramRuns(Handling handling) {
-    try (ClientScenario scenario =
-        new ClientScenario(
+    try (ClusterFixture scenario =
+        new ClusterFixture(
             1,
             "offsets.retention.minutes",
             "1",

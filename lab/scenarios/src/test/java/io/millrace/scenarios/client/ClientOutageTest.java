@@ -3,8 +3,8 @@ package io.millrace.scenarios.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.fixture.ClientScenario;
 import io.millrace.broker.fixture.ClientWire.Tap;
+import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.client.Client;
 import io.millrace.client.Records;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClientOutageTest {
   @Test
   void aClusterThatIsAwayIsReportedAtABoundedRateAndSoIsItsReturn() {
-    try (ClientScenario scenario = new ClientScenario(3, "num.partitions", "30")) {
+    try (ClusterFixture scenario = new ClusterFixture(3, "num.partitions", "30")) {
       List<String> handled = new ArrayList<>();
       List<Client> clients = new ArrayList<>();
       scenario.run(
@@ -70,14 +70,14 @@ final class ClientOutageTest {
     }
   }
 
-  private static List<ClientEvent> logged(ClientScenario scenario) {
+  private static List<ClientEvent> logged(ClusterFixture scenario) {
     return scenario.events.stream().filter(event -> event.level() != Level.DEBUG).toList();
   }
 
   @Test
   void aReaderLeavesTheReplicaOfItsRackWhenThatFallsOutOfSync() {
-    try (ClientScenario scenario =
-        new ClientScenario(
+    try (ClusterFixture scenario =
+        new ClusterFixture(
             3,
             "replica.selector.class",
             "org.apache.kafka.common.replica.RackAwareReplicaSelector",
@@ -87,7 +87,7 @@ final class ClientOutageTest {
     }
   }
 
-  private static void readPastAStaleReplica(ClientScenario scenario) throws InterruptedException {
+  private static void readPastAStaleReplica(ClusterFixture scenario) throws InterruptedException {
     List<String> fetchedFrom = new ArrayList<>();
     Tap fetches =
         exchange -> {
@@ -103,7 +103,7 @@ final class ClientOutageTest {
       String near = scenario.cluster.node(leaderId % 3 + 1).name();
       try (Client reader = scenario.connect(scenario.settings().rack(near), fetches);
           Records<String, String> records = reader.topic("news").read().follow()) {
-        assertThat(records.next(ClientScenario.LIMIT)).extracting("value").isEqualTo("before");
+        assertThat(records.next(ClusterFixture.LIMIT)).extracting("value").isEqualTo("before");
         scenario.await("a fetch in the rack", () -> fetchedFrom.getLast().equals(near));
 
         scenario.simulation.network().cut(leader, near);
@@ -128,8 +128,8 @@ final class ClientOutageTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aTopicThatIsSlowToAppearIsWaitedFor(boolean exists) {
-    try (ClientScenario scenario =
-        new ClientScenario(1, "auto.create.topics.enable", Boolean.toString(!exists))) {
+    try (ClusterFixture scenario =
+        new ClusterFixture(1, "auto.create.topics.enable", Boolean.toString(!exists))) {
       scenario.run(
           () -> {
             if (exists) {
@@ -177,7 +177,7 @@ final class ClientOutageTest {
                 answer -> answer.toBuilder().results(List.of()).build());
           }
         };
-    try (ClientScenario scenario = new ClientScenario(3)) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
       scenario.run(
           () -> {
             try (Client admin = scenario.connect();
@@ -191,7 +191,7 @@ final class ClientOutageTest {
 
   @Test
   void aBrokerThatGoesAwayBeforeItHasConfirmedAMissingTopicDoesNotDecide() {
-    try (ClientScenario scenario = new ClientScenario(1)) {
+    try (ClusterFixture scenario = new ClusterFixture(1)) {
       scenario.run(
           () -> {
             AtomicBoolean isBehind = new AtomicBoolean(true);
@@ -226,7 +226,7 @@ final class ClientOutageTest {
 
   @Test
   void aTopicThatWillNotAppearIsRefusedWithinSeconds() {
-    try (ClientScenario scenario = new ClientScenario(1, "auto.create.topics.enable", "false")) {
+    try (ClusterFixture scenario = new ClusterFixture(1, "auto.create.topics.enable", "false")) {
       scenario.run(
           () -> {
             Deadline soon = scenario.host.clock().deadlineIn(Duration.ofSeconds(10));

@@ -1,5 +1,6 @@
 package io.millrace.scenarios.cluster;
 
+import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.ClusterHistory;
 import io.millrace.broker.fixture.ProductClients;
 import io.millrace.broker.fixture.SimulatedCluster;
@@ -21,9 +22,10 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.RestoreClusterResponse;
 import io.millrace.replication.LedPartition;
-import io.millrace.scenarios.workload.ProductPipeline;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
+import io.millrace.workloads.Calls;
+import io.millrace.workloads.ProductPipeline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -124,7 +126,7 @@ final class ClusterDisaster {
     List<StoredRecord<byte[], byte[]>> all = new ArrayList<>();
     for (String topic :
         history.partitions().stream().map(TopicPartition::topic).distinct().toList()) {
-      ProductClients.patiently(client.topic(topic, Format.bytes(), Format.bytes()).read()::untilEnd)
+      Calls.patiently(client.topic(topic, Format.bytes(), Format.bytes()).read()::untilEnd)
           .forEach(all::add);
     }
     return all;
@@ -243,7 +245,7 @@ final class ClusterDisaster {
     }
   }
 
-  private <T> T ask(StoreCluster.Step<T> step) {
+  private <T> T ask(ClusterFixture.Step<T> step) {
     List<T> result = new ArrayList<>();
     Tasks.Task task =
         host.tasks()

@@ -4,9 +4,6 @@ import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.ClusterHistory;
 import io.millrace.broker.fixture.ProductClients;
-import io.millrace.broker.fixture.ProductGroup;
-import io.millrace.broker.fixture.ProductProducer;
-import io.millrace.broker.fixture.ProductReader;
 import io.millrace.broker.fixture.ReplicaBatches;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedProgram;
@@ -21,12 +18,15 @@ import io.millrace.metadata.Topic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.replication.HostedPartition;
 import io.millrace.scenarios.workload.OffsetHistory;
-import io.millrace.scenarios.workload.ProductConsumers;
 import io.millrace.scenarios.workload.ProductOffsets;
-import io.millrace.scenarios.workload.ProductPipeline;
-import io.millrace.scenarios.workload.ProductTransactions;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
+import io.millrace.workloads.ProductConsumers;
+import io.millrace.workloads.ProductGroup;
+import io.millrace.workloads.ProductPipeline;
+import io.millrace.workloads.ProductProducer;
+import io.millrace.workloads.ProductReader;
+import io.millrace.workloads.ProductTransactions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -177,8 +177,8 @@ public final class SimulatedClusterRun {
   }
 
   /// Runs one seed.
-///
-/// @param test the class that replays the seed
+  ///
+  /// @param test the class that replays the seed
   public static SimulatedSeeds.Result run(
       Class<?> test, long seed, SimulatedCluster.Seams seams, Variant variant) {
     return SimulatedSeeds.replayable(

@@ -1,7 +1,6 @@
 package io.millrace.scenarios.queue;
 
 import io.millrace.broker.fixture.ProductClients;
-import io.millrace.broker.fixture.ProductReader;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.checker.queue.Message;
 import io.millrace.checker.queue.Place;
@@ -26,6 +25,8 @@ import io.millrace.protocol.message.RedriveRecordsRequest;
 import io.millrace.protocol.message.RedriveRecordsResponse;
 import io.millrace.scenarios.queue.QueueSetup.Feature;
 import io.millrace.simulator.SimulatedHost;
+import io.millrace.workloads.Calls;
+import io.millrace.workloads.ProductReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -101,7 +102,7 @@ final class QueueOperator {
           client,
           NewTopic.of(QueueSetup.DEAD_LETTER_TOPIC)
               .with("errors.deadletterqueue.group.enable", "true"));
-      ProductClients.patiently(
+      Calls.patiently(
           () -> {
             client.admin().settings().change(SettingsOf.GROUP, QueueSetup.GROUP, settings);
             return true;
@@ -112,7 +113,7 @@ final class QueueOperator {
 
   private static void create(Client client, NewTopic topic) {
     try {
-      ProductClients.patiently(
+      Calls.patiently(
           () -> {
             client.admin().topics().create(topic.withPartitions(QueueSetup.PARTITIONS));
             return true;

@@ -4,11 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.client.internal.access.Machinery;
+import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.StoreCluster;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
@@ -147,11 +148,11 @@ final class RegistryIdsTest {
     site.restore(untilMs);
   }
 
-  private static StoreCluster.Action change(Map<String, Optional<String>> settings) {
+  private static ClusterFixture.Action change(Map<String, Optional<String>> settings) {
     return client -> client.admin().settings().change(SettingsOf.TOPIC, TOPIC, settings);
   }
 
-  private static void refuses(StoreCluster site, String message, StoreCluster.Action deed) {
+  private static void refuses(StoreCluster site, String message, ClusterFixture.Action deed) {
     assertThatThrownBy(() -> site.run(deed))
         .hasCauseInstanceOf(ClientException.Refused.class)
         .hasMessageContaining(message);

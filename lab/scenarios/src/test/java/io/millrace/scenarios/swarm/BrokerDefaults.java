@@ -1,6 +1,6 @@
 package io.millrace.scenarios.swarm;
 
-import io.millrace.broker.fixture.ProductGroup;
+import io.millrace.workloads.ProductGroup;
 import java.util.List;
 import java.util.Map;
 

@@ -1,6 +1,5 @@
 package io.millrace.scenarios.swarm;
 
-import io.millrace.broker.fixture.ClientWire;
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ProductClients;
 import io.millrace.broker.fixture.SimulatedProgram;
@@ -12,6 +11,7 @@ import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.simulator.SimulatedHost;
+import io.millrace.workloads.Calls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -107,7 +107,7 @@ final class RecordsFeature implements Feature {
 
   private void acknowledge(SimulatedHost host, Entry entry, @Nullable Receipt receipt) {
     if (receipt != null) {
-      ClientWire.judge(host, () -> world.ledger().acknowledge(entry, receipt));
+      Calls.judge(host, () -> world.ledger().acknowledge(entry, receipt));
     }
   }
 

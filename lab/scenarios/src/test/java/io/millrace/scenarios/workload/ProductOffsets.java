@@ -2,13 +2,13 @@ package io.millrace.scenarios.workload;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterHistory;
-import io.millrace.broker.fixture.ProductClients;
 import io.millrace.client.Client;
 import io.millrace.client.error.ClientException;
 import io.millrace.host.Host;
 import io.millrace.protocol.ByTopic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.OffsetFetchRequest;
+import io.millrace.workloads.Calls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +72,7 @@ public final class ProductOffsets {
   /// Fetches all offsets of all groups.
   public void fetchAll() {
     for (String group : GROUPS) {
-      ProductClients.patiently(() -> client.admin().groups().offsets(group));
+      Calls.patiently(() -> client.admin().groups().offsets(group));
     }
   }
 

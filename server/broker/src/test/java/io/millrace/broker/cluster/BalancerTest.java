@@ -78,7 +78,7 @@ final class BalancerTest {
       test.start(4, 5);
       test.simulation.runFor(A_WHILE);
       assertThat(test.placement()).isEqualTo(before);
-      var balance = (DescribeBalanceResponse) test.ask(operations -> operations.balance(1));
+      var balance = (DescribeBalanceResponse) test.askOnce(operations -> operations.balance(1));
       assertThat(balance.plannedMoves()).isPositive();
       assertThat(balance.moves())
           .singleElement()
@@ -144,7 +144,8 @@ final class BalancerTest {
       test.simulation.runFor(A_WHILE);
       assertThat(test.placement()).isEqualTo(before);
       assertThat(
-              ((DescribeBalanceResponse) test.ask(operations -> operations.balance(0))).waiting())
+              ((DescribeBalanceResponse) test.askOnce(operations -> operations.balance(0)))
+                  .waiting())
           .isEqualTo("broker 3 is down");
 
       test.await(() -> test.isEvenOn(1, 2, 4));
@@ -156,13 +157,13 @@ final class BalancerTest {
     try (GrowingCluster test = with("balancer.restore.after.ms", "5000")) {
       test.order(operations -> operations.setMode(3, BrokerMode.MAINTENANCE));
       assertThat(test.leadersOn(3)).isZero();
-      assertThat(test.ask(operations -> operations.stopObstacles(3)).toString())
+      assertThat(test.askOnce(operations -> operations.stopObstacles(3)).toString())
           .doesNotContain("partitions");
       test.start(4);
       test.cluster.node(3).kill();
       test.simulation.runFor(A_WHILE);
       assertThat(test.replicasOn(3)).isEqualTo(10);
-      assertThat(test.ask(operations -> operations.stopObstacles(2)).toString())
+      assertThat(test.askOnce(operations -> operations.stopObstacles(2)).toString())
           .contains("10 partitions would fall below min.insync.replicas");
       assertThat(InSyncCheck.obstacle(test.cluster.image(), 3))
           .hasValue("10 replicas of this broker are out of sync.");

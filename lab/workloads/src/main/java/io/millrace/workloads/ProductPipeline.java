@@ -1,9 +1,5 @@
-package io.millrace.scenarios.workload;
+package io.millrace.workloads;
 
-import io.millrace.broker.fixture.ClusterHistory;
-import io.millrace.broker.fixture.ProductClients;
-import io.millrace.broker.fixture.ProductGroup;
-import io.millrace.broker.fixture.ProductReader;
 import io.millrace.client.Client;
 import io.millrace.client.Consumption;
 import io.millrace.client.Subscription;
@@ -44,7 +40,7 @@ public final class ProductPipeline extends ProductGroup {
   }
 
   public ProductPipeline(
-      String name, String topic, ClusterHistory history, List<Output> outputs, Flaw flaw) {
+      String name, String topic, Recorder history, List<Output> outputs, Flaw flaw) {
     super(name, topic, history);
     this.outputs = outputs;
     this.flaw = flaw;
@@ -66,11 +62,11 @@ public final class ProductPipeline extends ProductGroup {
       throws InterruptedException, HandlerFailure {
     note(host, record);
     for (Output output : outputs) {
-      if (host.entropy().nextInt(8) == 0) {
+      if (chooseTrouble(host, 8) == 0) {
         // Earlier records are sent meanwhile, so a transaction has several batches.
         host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(10)));
       }
-      if (host.entropy().nextInt(60) == 0) {
+      if (chooseTrouble(host, 60) == 0) {
         if (flaw == Flaw.SWALLOWS_FAILURES) {
           return;
         }
@@ -108,7 +104,7 @@ public final class ProductPipeline extends ProductGroup {
               .mapToObj(index -> new TopicPartition(output.topic, index))
               .toList());
       List<StoredRecord<String, String>> copies = new ArrayList<>();
-      ProductClients.patiently(client.topic(output.topic).read()::untilEnd).forEach(copies::add);
+      Calls.patiently(client.topic(output.topic).read()::untilEnd).forEach(copies::add);
       copies.sort(Comparator.comparingInt(ProductPipeline::source));
       for (StoredRecord<String, String> copy : copies) {
         if (copy.partition() != source(copy) % output.partitions) {

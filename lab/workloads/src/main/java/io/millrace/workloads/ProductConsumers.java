@@ -1,7 +1,5 @@
-package io.millrace.scenarios.workload;
+package io.millrace.workloads;
 
-import io.millrace.broker.fixture.ClusterHistory;
-import io.millrace.broker.fixture.ProductGroup;
 import io.millrace.client.Client;
 import io.millrace.client.Consumption;
 import io.millrace.client.Subscription;
@@ -9,16 +7,16 @@ import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Order;
 import io.millrace.host.Host;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// A group that handles each record at least once. Several handlers run at a time, and some are
 /// slow or fail, so records finish out of order.
 public final class ProductConsumers extends ProductGroup {
-  private final Set<String> handled = new HashSet<>();
+  private final Set<String> handled = ConcurrentHashMap.newKeySet();
 
-  public ProductConsumers(String name, String topic, ClusterHistory history) {
+  public ProductConsumers(String name, String topic, Recorder history) {
     super(name, topic, history);
   }
 
@@ -33,7 +31,7 @@ public final class ProductConsumers extends ProductGroup {
   private void handle(Host host, StoredRecord<byte[], byte[]> record)
       throws InterruptedException, HandlerFailure {
     note(host, record);
-    switch (host.entropy().nextInt(40)) {
+    switch (chooseTrouble(host, 40)) {
       case 0 -> throw new HandlerFailure();
       case 1 -> host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(300)));
       default -> {}

@@ -1,6 +1,5 @@
-package io.millrace.scenarios.workload;
+package io.millrace.workloads;
 
-import io.millrace.broker.fixture.ClusterHistory;
 import io.millrace.checker.Action.Work;
 import io.millrace.checker.Event;
 import io.millrace.checker.Mop;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /// The transactions of Millrace's own client. Some are aborted on purpose, and some take so long
 /// that the coordinator aborts them.
@@ -30,9 +30,11 @@ public final class ProductTransactions {
 
   private final Client client;
   private final Host host;
-  private final ClusterHistory history;
+  private final Recorder history;
   private final String transactionalId;
   private final String group;
+  private List<Integer> keys;
+  private int maxPauseMs = 200;
   private int process;
 
   /// A transaction that is aborted on purpose.
@@ -41,20 +43,32 @@ public final class ProductTransactions {
   }
 
   public ProductTransactions(
-      Client client, Host host, ClusterHistory history, String transactionalId, String group) {
+      Client client, Host host, Recorder history, String transactionalId, String group) {
     this.client = client;
     this.host = host;
     this.history = history;
     this.transactionalId = transactionalId;
     this.group = group;
     this.process = history.newProcess();
+    this.keys = IntStream.range(0, history.keyCount()).boxed().toList();
+  }
+
+  /// Writes only to these keys, and almost without pauses.
+  public ProductTransactions busyWith(List<Integer> some) {
+    keys = some;
+    maxPauseMs = 5;
+    return this;
+  }
+
+  private int anyKey() {
+    return keys.get(host.entropy().nextInt(keys.size()));
   }
 
   public void run(BooleanSupplier stopped) throws InterruptedException {
     while (!stopped.getAsBoolean()) {
       try (Transactions transactions = client.transactions(transactionalId, TIMEOUT)) {
         while (!stopped.getAsBoolean() && transact(transactions)) {
-          host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(200)));
+          host.clock().sleep(Duration.ofMillis(host.entropy().nextInt(maxPauseMs)));
         }
       } catch (ClientException e) {
         // No node responds now.
@@ -68,13 +82,11 @@ public final class ProductTransactions {
   private boolean transact(Transactions transactions) throws InterruptedException {
     List<Mop> wanted = new ArrayList<>();
     for (int i = 1 + host.entropy().nextInt(5); i > 0; i--) {
-      wanted.add(
-          Mop.Write.of(
-              host.entropy().nextInt(history.keyCount()), history.newValue(), Mop.UNKNOWN));
+      wanted.add(Mop.Write.of(anyKey(), history.newValue(), Mop.UNKNOWN));
     }
     if (host.entropy().nextInt(3) == 0) {
       long offset = host.entropy().nextInt(1_000_000);
-      wanted.add(new Mop.SentOffset(group, host.entropy().nextInt(history.keyCount()), offset));
+      wanted.add(new Mop.SentOffset(group, anyKey(), offset));
     }
     boolean commits = host.entropy().nextInt(10) > 0;
     Map<Mop, CompletableFuture<Receipt>> sent = new LinkedHashMap<>();
@@ -117,8 +129,7 @@ public final class ProductTransactions {
               mop,
               transaction.send(
                   topic,
-                  NewRecord.<byte[], byte[]>of(
-                          null, ClusterHistory.payload(write.key(), write.value()))
+                  NewRecord.<byte[], byte[]>of(null, history.encode(write.key(), write.value()))
                       .withPartition(partition.partition())));
         }
         case Mop.SentOffset offset ->
@@ -126,7 +137,8 @@ public final class ProductTransactions {
         case Mop.Read read -> throw new IllegalStateException("nothing is read here: " + read);
       }
     }
-    if (host.entropy().nextInt(12) == 0) {
+    // The slow transactions take about as long as all others together.
+    if (host.entropy().nextInt(2_400 / maxPauseMs) == 0) {
       host.clock().sleep(TIMEOUT.multipliedBy(host.entropy().nextInt(3)).dividedBy(2));
     }
     if (!commits) {
