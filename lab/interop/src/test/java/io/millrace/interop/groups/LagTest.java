@@ -13,12 +13,15 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,17 +124,11 @@ final class LagTest {
     return BROKER.clients().consumer(all.toArray());
   }
 
-  /// Starts a member that takes `handlerMs` for each record.
-  private void consume(String group, String topic, int handlerMs, Object... settings) {
+  /// Starts a member that keeps up.
+  private void consume(String group, String topic, Object... settings) {
     KafkaConsumer<String, String> consumer = member(group, settings);
     consumer.subscribe(List.of(topic));
-    repeat(
-        consumer,
-        () -> {
-          for (ConsumerRecord<String, String> _ : consumer.poll(Duration.ofMillis(200))) {
-            Thread.sleep(handlerMs);
-          }
-        });
+    repeat(consumer, () -> consumer.poll(Duration.ofMillis(200)));
   }
 
   private String lag(String group) throws Exception {
@@ -171,33 +168,43 @@ final class LagTest {
     return !answers.isEmpty() && List.of(said).stream().allMatch(answers.getLast()::contains);
   }
 
-  /// Members auto-commit every half second.
-  private void consumeSlowly(String group, Object... settings) {
-    List<Object> all =
-        new ArrayList<>(List.of("max.poll.records", "10", "auto.commit.interval.ms", "500"));
-    all.addAll(List.of(settings));
-    consume(group, group, 50, all.toArray());
+  /// Starts a member that stays in its group and processes nothing. Its lag then grows however fast
+  /// the machine is. LagCauseTest has handlers that are merely slow.
+  private void stall(String group, Object... settings) {
+    KafkaConsumer<String, String> consumer = member(group, settings);
+    consumer.subscribe(
+        List.of(group),
+        new ConsumerRebalanceListener() {
+          @Override
+          public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+            consumer.pause(partitions);
+          }
+
+          @Override
+          public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+        });
+    repeat(consumer, () -> consumer.poll(Duration.ofMillis(200)));
   }
 
   @Test
   void oneMemberOfThreePartitionsIsTooFew() throws Exception {
     fill("few", 3, 5);
-    consumeSlowly("few");
+    stall("few");
     assertLag("few", "too_few_members", "1 member is too few", "up to 3");
   }
 
   @Test
   void twoMembersOfOnePartitionAreTooMany() throws Exception {
     fill("narrow", 1, 5);
-    consumeSlowly("narrow");
-    consumeSlowly("narrow");
+    stall("narrow");
+    stall("narrow");
     assertLag("narrow", "too_few_partitions", "1 of 2 members has no partition");
   }
 
   @Test
   void aMemberForEachPartitionCanBeTooSlow() throws Exception {
     fill("slow", 1, 5);
-    consumeSlowly("slow", "group.protocol", "consumer");
+    stall("slow", "group.protocol", "consumer");
     assertLag("slow", "slow_handlers", "handlers are too slow");
   }
 
@@ -211,7 +218,7 @@ final class LagTest {
         var _ = producer.send(new ProducerRecord<>("skewed", null, then, key, "old"));
       }
     }
-    consumeSlowly("skewed");
+    stall("skewed");
     assertLag("skewed", "one_partition", "the keys are skewed: 'hot' (9");
   }
 
@@ -223,20 +230,42 @@ final class LagTest {
     String group = "evicted-" + protocol;
     fill(group, 1, 50);
     BROKER.clients().commit(group, group, 0);
-    consume(
-        group,
-        group,
-        2_000,
-        "group.protocol",
-        protocol,
-        "client.id",
-        "tired",
-        "max.poll.interval.ms",
-        "1500",
-        "max.poll.records",
-        "1",
-        "enable.auto.commit",
-        "false");
+    KafkaConsumer<String, String> consumer =
+        member(
+            group,
+            "group.protocol",
+            protocol,
+            "client.id",
+            "tired",
+            "max.poll.interval.ms",
+            "1500",
+            "max.poll.records",
+            "1",
+            "enable.auto.commit",
+            "false");
+    consumer.subscribe(List.of(group));
+    Admin admin = BROKER.clients().admin();
+    repeat(
+        () -> {
+          admin.close();
+          consumer.close();
+        },
+        () -> {
+          // A handler that only sleeps may return before the consumer has noticed that it is late.
+          if (!consumer.poll(Duration.ofMillis(200)).isEmpty()) {
+            KafkaClients.await(
+                group + " to be empty",
+                () ->
+                    isOver.get()
+                        || admin
+                            .describeConsumerGroups(List.of(group))
+                            .all()
+                            .get()
+                            .values()
+                            .stream()
+                            .allMatch(each -> each.members().isEmpty()));
+          }
+        });
     assertLag(group, "members_drop_out", "members drop out", "tired/127.0.0.1", "max.poll.records");
   }
 
@@ -249,7 +278,7 @@ final class LagTest {
       producer.beginTransaction();
       producer.send(new ProducerRecord<>("held", 0, then, null, "open")).get();
       BROKER.clients().commit("held", "held", 0);
-      consume("held", "held", 0, "isolation.level", "read_committed");
+      consume("held", "held", "isolation.level", "read_committed");
       assertLag("held", "open_transaction", "an open transaction holds readers of held-0 back");
       producer.abortTransaction();
     }
@@ -260,17 +289,16 @@ final class LagTest {
   void groupsThatKeepUpHaveNoCause() throws Exception {
     BROKER.clients().createTopic("calm", 3);
     send("calm", 3, 10);
-    consume("automatic", "calm", 0);
-    consume("new-protocol", "calm", 0, "group.protocol", "consumer");
-    consume("static", "calm", 0, "group.instance.id", "i");
+    consume("automatic", "calm");
+    consume("new-protocol", "calm", "group.protocol", "consumer");
+    consume("static", "calm", "group.instance.id", "i");
     consume(
         "cooperative",
         "calm",
-        0,
         "partition.assignment.strategy",
         "org.apache.kafka.clients.consumer.CooperativeStickyAssignor");
-    consume("two", "calm", 0);
-    consume("two", "calm", 0);
+    consume("two", "calm");
+    consume("two", "calm");
     KafkaConsumer<String, String> careful = member("careful", "enable.auto.commit", "false");
     careful.subscribe(List.of("calm"));
     repeat(
@@ -294,7 +322,7 @@ final class LagTest {
           Thread.sleep(300);
           transactional.commitTransaction();
         });
-    consume("committed", "transactions", 0, "isolation.level", "read_committed");
+    consume("committed", "transactions", "isolation.level", "read_committed");
 
     BROKER.clients().createTopic("bursts", 1);
     KafkaProducer<String, String> bursting = producer("compression.type", "lz4");
@@ -306,7 +334,7 @@ final class LagTest {
           }
           Thread.sleep(2_000);
         });
-    consume("bursts", "bursts", 0);
+    consume("bursts", "bursts");
 
     BROKER.clients().createTopic("done", 1);
     try (var producer = producer()) {
