@@ -67,6 +67,7 @@ final class Examples {
       millrace completion > ~/.millrace-completion.bash
       millrace cluster up --brokers 3 --data ./cluster
       millrace cluster status -b host1:9092
+      millrace cluster check --strict -o json
       millrace cluster add-voter --voter 4@host4:9093
       millrace cluster replicate --factor 3
       millrace cluster balance --wait

@@ -36,7 +36,7 @@ final class ServerProcess {
   private static final byte[] OUT_OF_HEAP =
       ("millrace: the heap of "
               + (Runtime.getRuntime().maxMemory() >> 20)
-              + " MB is too small for what this node holds, and the process ends. No data is harmed. Start it with a larger --heap (docs/limits.md)\n")
+              + " MB is too small for what this node holds, and the process ends. No data is harmed. Start it with a larger --heap (docs/troubleshooting.md#the-heap-is-too-small)\n")
           .getBytes(StandardCharsets.UTF_8);
 
   private enum State {
@@ -89,7 +89,7 @@ final class ServerProcess {
     return StartFailure.explain(failure)
         .map(
             line -> {
-              System.err.println("millrace: " + line);
+              System.err.println("millrace: " + StartFailure.entry(failure).addTo(line));
               // A service manager starts the node again, unless the settings are at fault.
               return StartFailure.mayPass(failure, rejoins) ? Millrace.BUG : Millrace.FAILED;
             })

@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.text.Trouble;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.LaterFormatException;
 import io.millrace.host.NotYetException;
@@ -32,6 +33,27 @@ final class StartFailure {
       line = Optional.of("cannot start: " + failure.getMessage());
     }
     return line.map(text -> text.replace('\n', ' '));
+  }
+
+  /// Returns the entry of the manual for a failure that [#explain] knows.
+  static Trouble entry(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof InvalidConfigException) {
+        return Trouble.A_SETTING_IS_REFUSED;
+      } else if (cause instanceof BindException || cause instanceof UnknownHostException) {
+        return Trouble.A_NODE_CANNOT_LISTEN;
+      } else if (cause instanceof DiskFullException) {
+        return Trouble.A_DISK_IS_FULL_OR_HANGS;
+      } else if (cause instanceof MetadataLogException.LostVoter) {
+        return Trouble.A_NODE_CANNOT_JOIN_ITS_CLUSTER;
+      } else if (cause instanceof LogDirectoryException
+          || cause instanceof FileSystemException
+          || cause instanceof LaterFormatException
+          || cause instanceof LaterRecordException) {
+        return Trouble.A_DATA_DIRECTORY_IS_REFUSED;
+      }
+    }
+    return Trouble.A_NODE_DOES_NOT_START;
   }
 
   /// Whether the failure is a lack that may pass, so that a later start can succeed as it is.

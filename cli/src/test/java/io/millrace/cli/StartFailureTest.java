@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.text.Trouble;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.NotYetException;
 import io.millrace.metadata.config.InvalidConfigException;
@@ -48,6 +49,18 @@ final class StartFailureTest {
     assertThat(StartFailure.mayPass(lostVoter, true)).isTrue();
     assertThat(List.of(lostVoter, new BindException("taken"), new InvalidConfigException("bad")))
         .noneMatch(failure -> StartFailure.mayPass(failure, false));
+  }
+
+  @Test
+  void aFailurePointsToItsEntry() {
+    assertThat(StartFailure.entry(new IOException("outer", new BindException("taken"))))
+        .isEqualTo(Trouble.A_NODE_CANNOT_LISTEN);
+    assertThat(StartFailure.entry(new InvalidConfigException("bad")))
+        .isEqualTo(Trouble.A_SETTING_IS_REFUSED);
+    assertThat(StartFailure.entry(new AccessDeniedException("/d")))
+        .isEqualTo(Trouble.A_DATA_DIRECTORY_IS_REFUSED);
+    assertThat(StartFailure.entry(new IOException("other")))
+        .isEqualTo(Trouble.A_NODE_DOES_NOT_START);
   }
 
   @Test

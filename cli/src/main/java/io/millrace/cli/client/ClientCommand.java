@@ -3,6 +3,7 @@ package io.millrace.cli.client;
 import io.millrace.cli.text.StandardOutput;
 import io.millrace.cli.text.Table;
 import io.millrace.cli.text.Terminal;
+import io.millrace.cli.text.Trouble;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.error.ClientException;
@@ -128,7 +129,7 @@ public abstract class ClientCommand implements Callable<Integer> {
       return run(client, out);
     } catch (ClientException e) {
       out.flush();
-      say(e.getMessage());
+      say(Trouble.describe(e));
       return exitCode(e);
     } catch (IOException e) {
       out.flush();

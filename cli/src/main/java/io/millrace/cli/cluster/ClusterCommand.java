@@ -22,6 +22,7 @@ public final class ClusterCommand implements Callable<Integer> {
     cluster
         .addSubcommand(new ClusterUp())
         .addSubcommand(new ClusterStatus())
+        .addSubcommand(new ClusterCheck())
         .addSubcommand(new Balance())
         .addSubcommand(new MovePartition())
         .addSubcommand(new Replicate())

@@ -9,6 +9,7 @@ import io.millrace.cli.record.SentLines.Place;
 import io.millrace.cli.text.ProgressLine;
 import io.millrace.cli.text.Summary;
 import io.millrace.cli.text.Terminal;
+import io.millrace.cli.text.Trouble;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.Topic;
@@ -197,8 +198,8 @@ public final class Produce extends ClientCommand {
       // A commit that was not answered may have succeeded.
       say(
           sending.isComplete
-              ? e.getMessage()
-              : sent.report(String.valueOf(e.getMessage()), isTransaction));
+              ? Trouble.describe(e)
+              : sent.report(Trouble.describe(e), isTransaction));
       return exitCode(e);
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import io.millrace.cli.text.Trouble;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.record.Receipt;
 import io.millrace.ops.record.InFlight;
@@ -77,7 +78,7 @@ final class SentLines {
   String report(String problem, boolean isTransaction) throws InterruptedException {
     inFlight.settle();
     Failure first = failure.get();
-    String what = first == null ? problem : first.place + ": " + first.reason.getMessage();
+    String what = first == null ? problem : first.place + ": " + Trouble.describe(first.reason);
     long count = stored.get();
     if (isTransaction) {
       return what + ". The transaction was aborted, so nothing was stored";

@@ -29,7 +29,7 @@ public final class Summary {
   public static final String COMPLETION =
       "Prints a script for bash, zsh or fish: source <(millrace completion)";
   public static final String CLUSTER =
-      "Starts a local cluster, shows a cluster's status, and changes its nodes.";
+      "Starts a local cluster, shows and checks a cluster, and changes its nodes.";
   public static final String BACKUP =
       "Shows how far the backup and the object store are, and verifies a backup.";
   public static final String RESTORE =

@@ -601,7 +601,9 @@ final class FollowingNodeTest {
                     new CreateTopicsHandler(
                         follower.runtime,
                         clock,
-                        new ConfigDescriber(new BrokerSettings(FOLLOWER, config.settings()))))));
+                        new ConfigDescriber(
+                            new BrokerSettings(FOLLOWER, config.settings()),
+                            config.node().budgets())))));
     int[] asked = {0};
     CreateTopicsResponse answer =
         call(

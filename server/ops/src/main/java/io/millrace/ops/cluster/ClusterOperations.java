@@ -38,6 +38,8 @@ import io.millrace.protocol.message.IncrementalAlterConfigsRequest;
 import io.millrace.protocol.message.IncrementalAlterConfigsResponse;
 import io.millrace.protocol.message.ListPartitionReassignmentsRequest;
 import io.millrace.protocol.message.ListPartitionReassignmentsResponse;
+import io.millrace.protocol.message.MetadataRequest;
+import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.RemoveRaftVoterRequest;
 import io.millrace.protocol.message.RemoveRaftVoterResponse;
 import io.millrace.protocol.message.UnregisterBrokerRequest;
@@ -47,6 +49,7 @@ import io.millrace.protocol.message.UnregisterControllerResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -173,23 +176,8 @@ public final class ClusterOperations {
     if (topics.isEmpty()) {
       return values;
     }
-    var resources =
-        topics.stream()
-            .map(
-                name ->
-                    DescribeConfigsRequest.DescribeConfigsResource.builder()
-                        .resourceType(TOPIC_RESOURCE)
-                        .resourceName(name)
-                        .configurationKeys(List.of(setting))
-                        .build())
-            .toList();
-    var response =
-        (DescribeConfigsResponse)
-            send(
-                ApiKey.DESCRIBE_CONFIGS,
-                4,
-                DescribeConfigsRequest.builder().resources(resources).build());
-    for (DescribeConfigsResponse.DescribeConfigsResult result : response.results()) {
+    for (DescribeConfigsResponse.DescribeConfigsResult result :
+        topicSettings(List.of(setting), topics)) {
       if (result.errorCode() == ErrorCode.NONE.code() && !result.configs().isEmpty()) {
         String value = result.configs().getFirst().value();
         if (value != null) {
@@ -198,6 +186,49 @@ public final class ClusterOperations {
       }
     }
     return values;
+  }
+
+  /// Describes some settings of topics, in one request. Each result has its own error.
+  public List<DescribeConfigsResponse.DescribeConfigsResult> topicSettings(
+      List<String> settings, Collection<String> topics) throws IOException {
+    return settings(
+        anyBroker(),
+        topics.stream()
+            .map(
+                name ->
+                    DescribeConfigsRequest.DescribeConfigsResource.builder()
+                        .resourceType(TOPIC_RESOURCE)
+                        .resourceName(name)
+                        .configurationKeys(settings)
+                        .build())
+            .toList());
+  }
+
+  /// Describes all settings of one broker. The result has its own error.
+  public DescribeConfigsResponse.DescribeConfigsResult brokerSettings(int id, Net.Endpoint broker)
+      throws IOException {
+    var resource =
+        DescribeConfigsRequest.DescribeConfigsResource.builder()
+            .resourceType(BROKER_RESOURCE)
+            .resourceName(Integer.toString(id))
+            .configurationKeys(null)
+            .build();
+    return settings(broker, List.of(resource)).getFirst();
+  }
+
+  private List<DescribeConfigsResponse.DescribeConfigsResult> settings(
+      Net.Endpoint broker, List<DescribeConfigsRequest.DescribeConfigsResource> resources)
+      throws IOException {
+    var request = DescribeConfigsRequest.builder().resources(resources).build();
+    Duration timeout = cluster.settings().requestTimeout();
+    return ((DescribeConfigsResponse) send(broker, ApiKey.DESCRIBE_CONFIGS, 4, request, timeout))
+        .results();
+  }
+
+  /// Returns the brokers that serve and all topics that the user may describe, in one request.
+  public MetadataResponse metadata() throws IOException {
+    var request = MetadataRequest.builder().topics(null).allowAutoTopicCreation(false).build();
+    return (MetadataResponse) send(ApiKey.METADATA, 12, request);
   }
 
   /// Describes the log directories of one broker.

@@ -243,7 +243,7 @@ public final class DiskReserve {
                 .formatted(path, free);
     return reason
         + ". Records are refused until there is space: delete topics or records, shorten retention.ms"
-        + " or retention.bytes, or enlarge the disk";
+        + " or retention.bytes, or enlarge the disk (docs/troubleshooting.md#a-disk-is-full-or-hangs)";
   }
 
   private static String megabytes(long bytes) {

@@ -46,7 +46,7 @@ public record ControllerRoutes(
       StoreChanges stores,
       Supplier<Quorum.Description> quorum,
       Balancer balancer) {
-    ConfigDescriber describer = new ConfigDescriber(settings);
+    ConfigDescriber describer = new ConfigDescriber(settings, config.node().budgets());
     return new ControllerRoutes(
         local,
         new TopicRoutes(local, describer, config.topics().autoCreate()),

@@ -1,6 +1,7 @@
 package io.millrace.broker.api.setting;
 
 import io.millrace.broker.api.setting.DescribedConfig.Synonym;
+import io.millrace.config.Budgets;
 import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
@@ -25,9 +26,11 @@ import org.jspecify.annotations.Nullable;
 /// Describes the settings of resources to clients: values, sources and synonyms.
 public final class ConfigDescriber {
   private final BrokerSettings settings;
+  private final Budgets budgets;
 
-  public ConfigDescriber(BrokerSettings settings) {
+  public ConfigDescriber(BrokerSettings settings, Budgets budgets) {
     this.settings = settings;
+    this.budgets = budgets;
   }
 
   int nodeId() {
@@ -122,6 +125,12 @@ public final class ConfigDescriber {
   private Optional<String> actual(ClusterImage image, String name) {
     if (name.equals(BrokerKeys.NODE_ID.name()) || name.equals(BrokerKeys.BROKER_ID.name())) {
       return Optional.of(Integer.toString(settings.nodeId()));
+    }
+    if (name.equals(BrokerKeys.MAX_PARTITIONS_PER_BROKER.name())) {
+      return Optional.of(Integer.toString(budgets.partitions()));
+    }
+    if (name.equals(BrokerKeys.LOG_MAX_OPEN_FILES.name())) {
+      return Optional.of(Integer.toString(budgets.descriptors().maxOpenFiles()));
     }
     if (!name.equals(BrokerKeys.ADVERTISED_LISTENERS.name())) {
       return Optional.empty();

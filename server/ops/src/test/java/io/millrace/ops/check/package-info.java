@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.ops.check;
+
+import org.jspecify.annotations.NullMarked;
