@@ -191,7 +191,7 @@ final class ReferencePagesTest {
 
         ## Millrace's own
 
-        The commands and the console use these where a broker has them, to explain the lag of a group.
+        Commands, the console and other nodes use these, for what Kafka has no API for.
         """);
     apis(page, api -> ids.contains(api.id()) && api.id() >= FIRST_OWN_API);
     check("apis.md", page);
