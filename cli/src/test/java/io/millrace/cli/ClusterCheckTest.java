@@ -203,7 +203,7 @@ final class ClusterCheckTest {
       hidden.assertStatus("not-checked", "replicas", "min-isr", "restore-rehearsal");
       hidden.assertStatus("failed", "acls");
       hidden.assertStatus("passed", "object-store");
-      assertThat(hidden.out()).doesNotContain("secret");
+      assertThat(hidden.of("replicas")).contains("topics that you may not describe: 1");
       assertThat(run(broker, "topic describe secret").err())
           .contains("docs/troubleshooting.md#authorization-fails");
 

@@ -73,7 +73,7 @@ final class MillraceTest {
     assertThat(mistake("server", "--config", "s.properties"))
         .isEqualTo(
             "millrace: unknown broker setting 'num.partition'; did you mean 'num.partitions'?"
-                + " (s.properties:2)");
+                + " (s.properties:2) (docs/troubleshooting.md#a-setting-is-refused)");
   }
 
   @Test
@@ -81,7 +81,7 @@ final class MillraceTest {
     assertThat(mistake("server", "--config", "nowhere.properties"))
         .isEqualTo(
             "millrace: cannot read the configuration file nowhere.properties: there is no such"
-                + " file");
+                + " file (docs/troubleshooting.md#a-setting-is-refused)");
   }
 
   @Test

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dpages=update` rewrites them.
 final class ReferencePagesTest {
   private static final Path DOCS = Path.of("../../docs");
-  private static final Path TABLES = Path.of("../metadata/src/main/settings");
+  private static final Path TABLES = Path.of("../../server/metadata/src/main/settings");
 
   /// Kafka's API keys are far below this.
   private static final int FIRST_OWN_API = 1000;
