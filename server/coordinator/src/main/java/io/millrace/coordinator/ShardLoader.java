@@ -50,7 +50,7 @@ final class ShardLoader {
   void load(long endOffset, BooleanSupplier goesOn) throws IOException {
     long offset = log.logStartOffset();
     while (offset < endOffset && goesOn.getAsBoolean()) {
-      try (LogSlice slice = log.read(offset, READ_BYTES, endOffset, true)) {
+      try (LogSlice slice = log.readLocal(offset, READ_BYTES, endOffset)) {
         if (slice.sizeInBytes() == 0) {
           throw new IOException(
               "the log of " + log.partition() + " has no batch at offset " + offset);

@@ -249,7 +249,8 @@ final class CoordinatorTest {
 
   private int batchCount() throws IOException {
     int count = 0;
-    try (LogSlice slice = partition().log().read(0, Integer.MAX_VALUE, Long.MAX_VALUE, true)) {
+    try (LogSlice slice =
+        partition().log().read(0, Integer.MAX_VALUE, Long.MAX_VALUE, true).orThrow()) {
       ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
       slice.file().read(bytes, slice.position());
       BatchCursor batches = RecordBatches.over(bytes.flip());

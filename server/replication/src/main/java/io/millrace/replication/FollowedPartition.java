@@ -13,8 +13,8 @@ import io.millrace.storage.checkpoint.Checkpoints;
 import io.millrace.storage.file.Durability;
 import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.log.RemoteLog;
-import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.producer.VerificationGuard;
 import io.millrace.storage.segment.EpochEndOffset;
@@ -299,11 +299,14 @@ public final class FollowedPartition implements HostedPartition {
     if (remote == null || remote.endOffset() < leaderStart || !log.admitsCopies(false)) {
       return Optional.empty();
     }
-    Optional<ByteBuffer> producers;
+    Read<Optional<ByteBuffer>> read;
     try {
-      producers = remote.producers();
+      read = remote.producers();
     } catch (IOException e) {
-      boolean isUnderWay = e instanceof RemoteReadPending pending && !pending.hasFailed();
+      return Optional.empty();
+    }
+    if (!(read instanceof Read.Ready(Optional<ByteBuffer> producers))) {
+      boolean isUnderWay = read instanceof Read.Pending<?> pending && !pending.hasFailed();
       awaited = isUnderWay ? remote : null;
       return isUnderWay && waitsForStore++ < MAX_WAITS_FOR_STORE
           ? Optional.of(Progress.RETRY)

@@ -4,6 +4,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.segment.AbortedTransaction;
 import java.io.IOException;
 import java.util.List;
@@ -59,7 +60,7 @@ public sealed interface HostedPartition permits LedPartition, FollowedPartition 
   }
 
   /// The aborted transactions that may have records from `fetchOffset` up to `upperBound`.
-  default List<AbortedTransaction> abortedTransactions(long fetchOffset, long upperBound)
+  default Read<List<AbortedTransaction>> abortedTransactions(long fetchOffset, long upperBound)
       throws IOException {
     return log().abortedTransactions(fetchOffset, upperBound);
   }

@@ -6,8 +6,8 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.log.ConsumerReads;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.log.RemoteLog;
-import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.EpochEndOffset;
@@ -295,8 +295,6 @@ final class PartitionFetch implements HostedPartition.Watcher {
       // The client's epoch is unknown here, so the point of divergence cannot be determined.
       return outOfRange(current);
     }
-    RecordData records = RecordData.EMPTY;
-    boolean isCut = false;
     boolean isCommittedOnly =
         limits.isolation() == IsolationLevel.READ_COMMITTED && !session.reader().isReplica();
     long end = isCommittedOnly ? offsets.lastStable() : offsets.highWatermark();
@@ -304,61 +302,79 @@ final class PartitionFetch implements HostedPartition.Watcher {
       end = current.log().logEndOffset();
     }
     readableEnd = Math.max(offsets.highWatermark(), end);
-    List<AbortedTransaction> aborted = List.of();
-    try {
-      if (divergence.isEmpty() && position.fetchOffset() < end && release.isNever()) {
-        records = readRecords(current, limits, end, maxBytes, atLeastOneBatch);
-        isCut = records instanceof LogSlice slice ? slice.isCut() : !atLeastOneBatch;
-      }
-      if (isCommittedOnly && records instanceof LogSlice slice) {
-        aborted = aborted(current, slice);
-      }
-    } catch (RemoteReadPending pending) {
-      // The fetch goes on as if the partition had no records yet, so other partitions do not wait.
-      pending.whenDone(onDownload);
-      records = RecordData.EMPTY;
-      isCut = false;
-    }
+    Read<Content> read =
+        divergence.isEmpty() && position.fetchOffset() < end && release.isNever()
+            ? readRecords(current, limits, end, maxBytes, atLeastOneBatch)
+                .then(records -> contentOf(current, records, isCommittedOnly, atLeastOneBatch))
+            : Read.ready(Content.NONE);
+    Content content =
+        switch (read) {
+          case Read.Ready<Content>(Content ready) -> ready;
+          case Read.Pending<Content> pending -> {
+            // The fetch goes on as if the partition had no records yet, so others do not wait.
+            pending.whenDone(onDownload);
+            yield Content.NONE;
+          }
+        };
     return new FetchedPartition(
         key,
         ErrorCode.NONE,
         offsets,
         divergence,
-        records,
-        isCut,
-        aborted,
+        content.records,
+        content.isCut,
+        content.aborted,
         FetchedPartition.NO_REPLICA);
   }
 
-  private List<AbortedTransaction> aborted(HostedPartition current, LogSlice slice)
+  private record Content(RecordData records, boolean isCut, List<AbortedTransaction> aborted) {
+    static final Content NONE = new Content(RecordData.EMPTY, false, List.of());
+  }
+
+  /// Adds the aborted transactions. Without them the records cannot be sent, and are closed.
+  private Read<Content> contentOf(
+      HostedPartition current, RecordData records, boolean isCommittedOnly, boolean atLeastOneBatch)
       throws IOException {
+    if (!(records instanceof LogSlice slice)) {
+      return Read.ready(new Content(records, !atLeastOneBatch, List.of()));
+    } else if (!isCommittedOnly) {
+      return Read.ready(new Content(slice, slice.isCut(), List.of()));
+    }
+    boolean isReady = false;
     try {
-      return current.abortedTransactions(position.fetchOffset(), slice.endOffset());
-    } catch (IOException | RuntimeException e) {
-      slice.close();
-      countedBytes = 0;
-      throw e;
+      Read<List<AbortedTransaction>> read =
+          current.abortedTransactions(position.fetchOffset(), slice.endOffset());
+      isReady = read instanceof Read.Ready;
+      return read.map(aborted -> new Content(slice, slice.isCut(), aborted));
+    } finally {
+      if (!isReady) {
+        slice.close();
+        countedBytes = 0;
+      }
     }
   }
 
-  private RecordData readRecords(
+  private Read<RecordData> readRecords(
       HostedPartition current, FetchLimits limits, long end, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
     if (maxBytes <= 0 && !atLeastOneBatch) {
-      return RecordData.EMPTY;
+      return Read.ready(RecordData.EMPTY);
     }
     long offset = position.fetchOffset();
     int most = Math.max(0, maxBytes);
-    LogSlice slice;
-    if (session.reader().isReplica()) {
-      slice = current.log().read(offset, most, end, atLeastOneBatch);
-      countedBytes = slice.sizeInBytes();
-    } else {
-      ConsumerReads.Read read =
-          ConsumerReads.read(current.log(), offset, most, end, atLeastOneBatch);
-      slice = read.slice();
-      countedBytes = read.hasRecords() ? slice.sizeInBytes() : 0;
-    }
+    return session.reader().isReplica()
+        ? current
+            .log()
+            .read(offset, most, end, atLeastOneBatch)
+            .map(slice -> count(slice, true, limits))
+        : ConsumerReads.read(current.log(), offset, most, end, atLeastOneBatch)
+            .map(result -> count(result.slice(), result.hasRecords(), limits));
+  }
+
+  /// Counts the bytes of a slice, and returns it unless the client has no use for it.
+  private RecordData count(LogSlice slice, boolean hasRecords, FetchLimits limits)
+      throws IOException {
+    countedBytes = hasRecords ? slice.sizeInBytes() : 0;
     if (slice.sizeInBytes() == 0 || (countedBytes == 0 && !limits.takesEmptyBatch())) {
       slice.close();
       return RecordData.EMPTY;

@@ -333,7 +333,7 @@ final class ReplicatedCluster {
     NavigableMap<Long, Integer> found = new TreeMap<>();
     long offset = log.logStartOffset();
     while (offset < end) {
-      try (LogSlice slice = log.read(offset, 1 << 20, log.logEndOffset(), true)) {
+      try (LogSlice slice = log.read(offset, 1 << 20, log.logEndOffset(), true).orThrow()) {
         if (slice.sizeInBytes() == 0) {
           // The log is about to begin with a batch of which only a part is left.
           return found;

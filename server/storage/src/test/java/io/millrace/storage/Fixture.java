@@ -190,7 +190,7 @@ public final class Fixture {
 
   public static List<Stored> read(PartitionLog log, long offset, int maxBytes, long bound)
       throws IOException {
-    try (LogSlice slice = log.read(offset, maxBytes, bound, true)) {
+    try (LogSlice slice = log.read(offset, maxBytes, bound, true).orThrow()) {
       ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
       if (bytes.hasRemaining()) {
         slice.file().read(bytes, slice.position());

@@ -47,7 +47,7 @@ public record Backlog(
       return new LogSlice.Heads(remote.estimateTimestamp(from), 0, 0);
     } else if (from < end) {
       try (LogSlice slice =
-          ConsumerReads.read(partition.log(), from, SAMPLED_BYTES, end, true).slice()) {
+          ConsumerReads.read(partition.log(), from, SAMPLED_BYTES, end, true).orThrow().slice()) {
         return slice.heads();
       } catch (IOException | RuntimeException e) {
         // The log may be truncated or deleted meanwhile.

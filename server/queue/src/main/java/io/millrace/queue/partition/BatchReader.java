@@ -7,7 +7,7 @@ import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.RecordCursor;
 import io.millrace.protocol.record.RecordScanner;
 import io.millrace.storage.log.PartitionLog;
-import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
@@ -54,19 +54,27 @@ final class BatchReader {
     this.bound = bound;
   }
 
-  /// Returns a cursor at the first batch that ends at or after `offset`; null if there is none. The
-  /// cursor and its buffer are valid until the next call.
+  /// Returns a cursor at the first batch that ends at or after `offset`; empty if there is none.
+  /// The cursor and its buffer are valid until the next call.
   ///
   /// @param expectedBytes how much the caller is likely to need from there on
-  @Nullable BatchCursor find(long offset, long expectedBytes) throws IOException {
-    return isBuffered(offset) || read(offset, expectedBytes) ? buffered(offset) : null;
+  Read<Optional<BatchCursor>> find(long offset, long expectedBytes) throws IOException {
+    if (isBuffered(offset)) {
+      return Read.ready(Optional.of(buffered(offset)));
+    }
+    readBytes =
+        Math.clamp(
+            expectedBytes > 0 || offset != bufferEnd ? expectedBytes : 2L * readBytes,
+            MIN_READ_BYTES,
+            MAX_READ_BYTES);
+    return log.read(offset, readBytes, bound, true)
+        .map(slice -> load(slice, offset) ? Optional.of(buffered(offset)) : Optional.empty());
   }
 
-  /// Like [#find], but waits for a download from the object store.
-  @Nullable BatchCursor await(long offset, Clock clock, Deadline deadline)
+  /// Like [#find], but waits for a download from the object store until the deadline.
+  Read<Optional<BatchCursor>> await(long offset, Clock clock, Deadline deadline)
       throws IOException, InterruptedException {
-    return RemoteReadPending.await(clock, deadline, () -> Optional.ofNullable(find(offset, 0)))
-        .orElse(null);
+    return Read.await(clock, deadline, () -> find(offset, 0));
   }
 
   boolean isBuffered(long offset) {
@@ -82,14 +90,10 @@ final class BatchReader {
     return batch;
   }
 
-  private boolean read(long offset, long expectedBytes) throws IOException {
-    readBytes =
-        Math.clamp(
-            expectedBytes > 0 || offset != bufferEnd ? expectedBytes : 2L * readBytes,
-            MIN_READ_BYTES,
-            MAX_READ_BYTES);
+  /// Copies a slice into the buffer, and closes it. Returns false if it is empty.
+  private boolean load(LogSlice slice, long offset) throws IOException {
     ByteBuffer bytes;
-    try (LogSlice slice = log.read(offset, readBytes, bound, true)) {
+    try (slice) {
       if (slice.sizeInBytes() == 0) {
         return false;
       }
@@ -126,9 +130,15 @@ final class BatchReader {
     reusable = null;
   }
 
-  /// Looks up the aborted transactions of the buffered batches.
-  void readAborted() throws IOException {
-    aborted = hasTransactions ? log.abortedTransactions(batchFrom, bufferEnd) : List.of();
+  /// Looks up the aborted transactions of the buffered batches. Until the result is ready,
+  /// [#isAborted] must not be used.
+  Read<List<AbortedTransaction>> readAborted() throws IOException {
+    Read<List<AbortedTransaction>> read =
+        hasTransactions ? log.abortedTransactions(batchFrom, bufferEnd) : Read.ready(List.of());
+    if (read instanceof Read.Ready(List<AbortedTransaction> found)) {
+      aborted = found;
+    }
+    return read;
   }
 
   /// Whether the current batch belongs to a transaction that [#readAborted] has found.
@@ -157,15 +167,14 @@ final class BatchReader {
     NavigableSet<Long> wanted = new TreeSet<>(offsets).headSet(bound, false);
     Set<Long> present = new HashSet<>();
     for (Long next = wanted.isEmpty() ? null : wanted.first(); next != null; ) {
-      BatchCursor found;
-      try {
-        found = next < log.firstOffset() ? null : await(next, clock, deadline);
-      } catch (RemoteReadPending pending) {
-        if (pending.hasFailed() && next.equals(wanted.first())) {
-          throw pending;
-        }
+      Read<Optional<BatchCursor>> read =
+          next < log.firstOffset() ? Read.ready(Optional.empty()) : await(next, clock, deadline);
+      // A store that fails is reported, unless the caller can make progress without it.
+      if (read instanceof Read.Pending<?> pending
+          && !(pending.hasFailed() && next.equals(wanted.first()))) {
         return new Presence(present, next);
       }
+      BatchCursor found = read.orThrow().orElse(null);
       if (found != null && !found.isControl()) {
         try (RecordScanner records = found.scan(DecompressionLimit.UNLIMITED)) {
           while (records.next()) {
@@ -180,14 +189,14 @@ final class BatchReader {
     return new Presence(present, Long.MAX_VALUE);
   }
 
-  /// Returns the first bytes of a record's key; null if it has none or the log lacks the record.
+  /// Returns the first bytes of a record's key; null if it has none, the log lacks the record, or
+  /// its download has not ended.
   @Nullable ByteBuffer keyAt(long offset, int maxBytes, DecompressionLimit limit)
       throws IOException {
-    BatchCursor found = find(offset, 0);
-    if (found == null) {
+    if (!(find(offset, 0) instanceof Read.Ready(Optional<BatchCursor> found)) || found.isEmpty()) {
       return null;
     }
-    try (RecordCursor records = found.records(limit)) {
+    try (RecordCursor records = found.get().records(limit)) {
       while (records.next()) {
         ByteBuffer key = records.offset() == offset ? records.key() : null;
         if (key != null) {

@@ -89,7 +89,7 @@ final class DeadLetterRound {
       long offset = left.firstKey();
       BatchCursor source =
           topic.copiesRecords() && offset >= led.log().firstOffset()
-              ? reader.await(offset, clock, clock.deadlineIn(STORE_WAIT))
+              ? reader.await(offset, clock, clock.deadlineIn(STORE_WAIT)).orThrow().orElse(null)
               : null;
       if (source != null && source.baseOffset() <= offset) {
         copy(source, left.headMap(source.lastOffset(), true));

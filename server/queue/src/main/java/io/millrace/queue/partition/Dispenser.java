@@ -13,7 +13,7 @@ import io.millrace.queue.window.QueueCounters;
 import io.millrace.queue.window.Window;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
-import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,7 +60,7 @@ final class Dispenser {
 
   /// What a fetch does after a step.
   private sealed interface Next {
-    record Read(long offset, long expectedBytes, boolean needsAborted) implements Next {}
+    record Load(long offset, long expectedBytes, boolean needsAborted) implements Next {}
 
     record Respond(Delivery delivery) implements Next {}
   }
@@ -124,7 +124,7 @@ final class Dispenser {
       try {
         while (true) {
           switch (core.withWindow(this::step, () -> new Next.Respond(Delivery.NONE))) {
-            case Next.Read read -> read(read);
+            case Next.Load load -> load(load);
             case Next.Respond(Delivery delivery) -> {
               result = delivery;
               return delivery;
@@ -139,20 +139,25 @@ final class Dispenser {
       }
     }
 
-    private void read(Next.Read read) {
+    private void load(Next.Load load) {
       isLogExhausted = true;
       try {
-        if (reader.find(read.offset, read.expectedBytes) != null) {
-          if (read.needsAborted) {
-            reader.readAborted();
-          }
-          isLogExhausted = false;
+        Read<Boolean> read =
+            reader
+                .find(load.offset, load.expectedBytes)
+                .then(
+                    found ->
+                        found.isPresent() && load.needsAborted
+                            ? reader.readAborted().map(_ -> true)
+                            : Read.ready(found.isPresent()));
+        switch (read) {
+          case Read.Ready<Boolean>(Boolean isLoaded) -> isLogExhausted = !isLoaded;
+          case Read.Pending<Boolean> pending -> pending.whenDone(onDownload);
         }
       } catch (OffsetOutOfRangeException e) {
         LOG.debug("{} has lost records while they were read: {}", log.partition(), e.getMessage());
         isOutdated = true;
-      } catch (RemoteReadPending pending) {
-        pending.whenDone(onDownload);
+
       } catch (IOException e) {
         // The log has reported the damage, and is being repaired.
         failure = new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()));
@@ -180,7 +185,7 @@ final class Dispenser {
         } else if (!reader.isBuffered(offset)) {
           return reader.totalBytes() > MAX_READ_BYTES && (readsOn || acquisition.count() > 0)
               ? respond(true, now)
-              : new Next.Read(
+              : new Next.Load(
                   offset,
                   readsOn ? acquisition.room() * bytesPerRecord : 0,
                   window.policy().selection().readsCommitted());
@@ -318,11 +323,18 @@ final class Dispenser {
     if (from >= end) {
       return 0;
     }
-    try (LogSlice slice = log.read(from, enough, end, true)) {
-      return slice.isCut() ? enough : slice.sizeInBytes();
-    } catch (RemoteReadPending pending) {
-      pending.whenDone(onDownload);
-      return 0;
+    try {
+      return switch (log.read(from, enough, end, true)) {
+        case Read.Ready<LogSlice>(LogSlice slice) -> {
+          try (slice) {
+            yield slice.isCut() ? enough : slice.sizeInBytes();
+          }
+        }
+        case Read.Pending<LogSlice> pending -> {
+          pending.whenDone(onDownload);
+          yield 0;
+        }
+      };
     } catch (IOException | OffsetOutOfRangeException e) {
       return enough; // the fetch reports it
     }

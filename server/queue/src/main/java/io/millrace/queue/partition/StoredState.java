@@ -10,7 +10,7 @@ import io.millrace.host.Clock;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.queue.window.QueuePolicy;
 import io.millrace.replication.LedPartition;
-import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.segment.TimestampAndOffset;
 import java.io.IOException;
 import java.time.Duration;
@@ -130,10 +130,11 @@ final class StoredState {
       try {
         Clock clock = services.host().clock();
         start =
-            RemoteReadPending.await(
+            Read.await(
                     clock,
                     clock.deadlineIn(STORE_WAIT),
                     () -> led.log().offsetForTimestamp(sinceMs, end))
+                .orThrow()
                 .map(TimestampAndOffset::offset)
                 .orElse(end);
       } catch (IOException e) {

@@ -57,7 +57,7 @@ public record FetchSchemasHandler(RegistryTopic topic, PartitionLocator partitio
         || (from > log.logStartOffset() && log.epochAt(from - 1) != request.lastEpoch())) {
       response.isDiverged(true);
     } else if (from < end) {
-      try (LogSlice slice = log.read(from, MAX_BYTES, end, true)) {
+      try (LogSlice slice = log.readLocal(from, MAX_BYTES, end)) {
         ByteBuffer batches = ByteBuffer.allocate(slice.sizeInBytes());
         if (batches.hasRemaining()) {
           slice.file().read(batches, slice.position());

@@ -99,7 +99,7 @@ final class Compaction {
     long after = 0;
     checkSpace(groups(end).getFirst()); // before reading it all
     long first = segments.getFirst().baseOffset();
-    List<AbortedTransaction> aborted = log.abortedTransactions(first, end);
+    List<AbortedTransaction> aborted = log.localAbortedTransactions(first, end);
     log.forEachProducer(this::remember);
     try (LatestOffsets latest = new LatestOffsets(hash, from, Math.max(0, end - from), keyBytes)) {
       long mapped = collect(latest, from, end, new PassingTransactions(aborted));

@@ -31,58 +31,68 @@ public final class ConsumerReads {
   ///
   /// @param hasRecords false if the slice is empty, or if no record follows and the slice has only
   ///   the last batch, which tells a consumer where the log ends
-  public record Read(LogSlice slice, boolean hasRecords) {}
+  public record Result(LogSlice slice, boolean hasRecords) {}
 
-  private static final Read NOTHING = new Read(LogSlice.none(), false);
+  private static final Result NOTHING = new Result(LogSlice.none(), false);
 
   private ConsumerReads() {}
 
   /// Reads as [PartitionLog#read] does, from the first batch with a record at or after `offset`.
-  public static Read read(
+  public static Read<Result> read(
       PartitionLog log, long offset, int maxBytes, long bound, boolean atLeastOneBatch)
       throws IOException {
     long from = offset;
     while (true) {
-      LogSlice slice = log.read(from, maxBytes, bound, atLeastOneBatch);
-      if (!slice.isSparse()) {
-        return new Read(slice, slice.sizeInBytes() > 0);
+      Read<LogSlice> read = log.read(from, maxBytes, bound, atLeastOneBatch);
+      if (!(read instanceof Read.Ready<LogSlice>(LogSlice slice))) {
+        return read.asPending();
+      } else if (!slice.isSparse()) {
+        return Read.ready(new Result(slice, slice.sizeInBytes() > 0));
       }
       try (slice) {
         Batches batches = new Batches(slice, from);
         if (!batches.ranges.isEmpty()) {
-          return new Read(slice.narrowTo(batches.ranges, batches.hasMore()), true);
+          return Read.ready(new Result(slice.narrowTo(batches.ranges, batches.hasMore()), true));
         }
         if (!slice.isCut()) {
-          return new Read(slice.narrowTo(List.of(batches.last), false), false);
+          return Read.ready(new Result(slice.narrowTo(List.of(batches.last), false), false));
         }
-        from = skip(log, batches, bound);
+        Read<Long> skipped = skip(log, batches, bound);
+        if (!(skipped instanceof Read.Ready<Long>(Long next))) {
+          return skipped.asPending();
+        }
+        from = next;
       }
       if (from >= bound) {
-        return NOTHING;
+        return Read.ready(NOTHING);
       }
     }
   }
 
   /// Returns the base offset of the first batch with records after `passed`, or that of the last
   /// batch if none has records.
-  private static long skip(PartitionLog log, Batches passed, long bound) throws IOException {
+  private static Read<Long> skip(PartitionLog log, Batches passed, long bound) throws IOException {
     long from = passed.nextOffset;
     while (from < bound) {
-      try (LogSlice slice = log.read(from, SKIP_BYTES, bound, true)) {
+      Read<LogSlice> read = log.read(from, SKIP_BYTES, bound, true);
+      if (!(read instanceof Read.Ready<LogSlice>(LogSlice slice))) {
+        return read.asPending();
+      }
+      try (slice) {
         if (!slice.isSparse()) {
-          return slice.sizeInBytes() > 0 ? from : bound;
+          return Read.ready(slice.sizeInBytes() > 0 ? from : bound);
         }
         Batches batches = new Batches(slice, from);
         if (!batches.ranges.isEmpty()) {
-          return batches.firstOffset;
+          return Read.ready(batches.firstOffset);
         }
         if (!slice.isCut()) {
-          return batches.lastBaseOffset;
+          return Read.ready(batches.lastBaseOffset);
         }
         from = batches.nextOffset;
       }
     }
-    return bound;
+    return Read.ready(bound);
   }
 
   /// The batches of a slice that have a record at or after an offset.

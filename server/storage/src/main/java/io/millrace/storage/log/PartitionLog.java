@@ -466,8 +466,9 @@ public final class PartitionLog {
   /// is nothing between `offset` and the bound.
   ///
   /// Throws [OffsetOutOfRangeException] if `offset` is not between the first offset and the log end
-  /// offset. This and the other look-ups throw [RemoteReadPending] while they wait for the store.
-  public LogSlice read(long offset, int maxBytes, long upperBoundOffset, boolean atLeastOneBatch)
+  /// offset.
+  public Read<LogSlice> read(
+      long offset, int maxBytes, long upperBoundOffset, boolean atLeastOneBatch)
       throws IOException {
     try {
       return reads.read(offset, maxBytes, upperBoundOffset, atLeastOneBatch);
@@ -494,21 +495,27 @@ public final class PartitionLog {
   }
 
   /// The first record below `upperBoundOffset` whose timestamp is at or after `timestamp`.
-  public Optional<TimestampAndOffset> offsetForTimestamp(long timestamp, long upperBoundOffset)
-      throws IOException {
+  public Read<Optional<TimestampAndOffset>> offsetForTimestamp(
+      long timestamp, long upperBoundOffset) throws IOException {
     return reads.first(timestamp, upperBoundOffset);
   }
 
   /// The first record that has the largest timestamp in the log.
-  public Optional<TimestampAndOffset> offsetOfMaxTimestamp() throws IOException {
+  public Read<Optional<TimestampAndOffset>> offsetOfMaxTimestamp() throws IOException {
     return reads.max();
   }
 
   /// The aborted transactions that may have records from `fetchOffset` up to `upperBound`, in the
   /// order of their markers.
-  public List<AbortedTransaction> abortedTransactions(long fetchOffset, long upperBound)
+  public Read<List<AbortedTransaction>> abortedTransactions(long fetchOffset, long upperBound)
       throws IOException {
     return reads.aborted(fetchOffset, upperBound);
+  }
+
+  /// Like [#abortedTransactions], for records that are on disk.
+  public List<AbortedTransaction> localAbortedTransactions(long fetchOffset, long upperBound)
+      throws IOException {
+    return reads.abortedLocal(fetchOffset, upperBound);
   }
 
   // --- Deleting

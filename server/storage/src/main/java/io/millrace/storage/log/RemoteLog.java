@@ -13,8 +13,7 @@ import java.util.Optional;
 /// The part of a tiered partition that is in the object store, as of one moment. It overlaps the
 /// local log, and has only committed records.
 ///
-/// Reads never wait for the store. One that lacks data starts a download and throws
-/// [RemoteReadPending]; the caller tries again later.
+/// Reads never wait for the store. One that lacks data starts a download and is [Read.Pending].
 public interface RemoteLog {
   /// The log start offset of the partition.
   long startOffset();
@@ -31,13 +30,14 @@ public interface RemoteLog {
 
   /// Reads as [PartitionLog#read] does, but at least one batch. The slice is empty only if no batch
   /// is left below the bound.
-  LogSlice read(long offset, int maxBytes, long bound) throws IOException;
+  Read<LogSlice> read(long offset, int maxBytes, long bound) throws IOException;
 
   /// The aborted transactions that end in the store, and may have records in this range.
-  List<AbortedTransaction> abortedTransactions(long from, long bound) throws IOException;
+  Read<List<AbortedTransaction>> abortedTransactions(long from, long bound) throws IOException;
 
   /// The first record below `bound` whose timestamp is at or after `timestamp`.
-  Optional<TimestampAndOffset> offsetForTimestamp(long timestamp, long bound) throws IOException;
+  Read<Optional<TimestampAndOffset>> offsetForTimestamp(long timestamp, long bound)
+      throws IOException;
 
   /// The largest timestamp; -1 if there is none.
   long maxTimestamp();
@@ -46,7 +46,7 @@ public interface RemoteLog {
   long estimateTimestamp(long offset);
 
   /// The producer snapshot as of the end; empty if there are no producers.
-  Optional<ByteBuffer> producers() throws IOException;
+  Read<Optional<ByteBuffer>> producers() throws IOException;
 
   /// The part that a follower may leave to the store. Of a topic that is not tiered, that is only
   /// what a restore has brought, if the leader has all the rest on disk.

@@ -32,22 +32,28 @@ final class TieredReads {
   }
 
   /// See [PartitionLog#read].
-  LogSlice read(long offset, int maxBytes, long bound, boolean atLeastOneBatch) throws IOException {
+  Read<LogSlice> read(long offset, int maxBytes, long bound, boolean atLeastOneBatch)
+      throws IOException {
     while (true) {
       long localStart = local.startOffset();
       RemoteLog remote = offset < localStart ? remote() : null;
       boolean isRemote = remote != null && offset >= remote.startOffset();
       if (remote != null && isRemote) {
-        LogSlice slice = remote.read(offset, maxBytes, Math.min(bound, localStart));
-        if (slice.sizeInBytes() > 0) {
-          return atLeastOneBatch || slice.sizeInBytes() <= maxBytes
-              ? slice.endingAt(bound)
-              : LogSlice.none();
+        Read<LogSlice> read = remote.read(offset, maxBytes, Math.min(bound, localStart));
+        if (!(read instanceof Read.Ready<LogSlice>(LogSlice slice))) {
+          return read;
+        } else if (slice.sizeInBytes() > 0) {
+          return Read.ready(
+              atLeastOneBatch || slice.sizeInBytes() <= maxBytes
+                  ? slice.endingAt(bound)
+                  : LogSlice.none());
+        } else if (hasGap(remote, Math.min(bound, localStart))) {
+          return awaitingMetadata();
         }
-        requireNoGap(remote, Math.min(bound, localStart));
       }
       try {
-        return lookUps.read(isRemote ? localStart : offset, maxBytes, bound, atLeastOneBatch);
+        return Read.ready(
+            lookUps.read(isRemote ? localStart : offset, maxBytes, bound, atLeastOneBatch));
       } catch (OffsetOutOfRangeException e) {
         if (local.startOffset() == localStart) {
           throw e;
@@ -60,28 +66,38 @@ final class TieredReads {
     return lookUps.read(offset, maxBytes, bound, true);
   }
 
+  List<AbortedTransaction> abortedLocal(long from, long bound) throws IOException {
+    return lookUps.aborted(from, bound);
+  }
+
   /// A broker's metadata may be older than its log. Going on at the local start would skip records.
-  private static void requireNoGap(RemoteLog remote, long localStart) throws RemoteReadPending {
-    if (remote.endOffset() < localStart) {
-      throw new RemoteReadPending(_ -> {}, null);
-    }
+  private static boolean hasGap(RemoteLog remote, long localStart) {
+    return remote.endOffset() < localStart;
+  }
+
+  private static <T> Read<T> awaitingMetadata() {
+    return new Read.Pending<>(_ -> {}, null);
   }
 
   /// See [PartitionLog#abortedTransactions].
-  List<AbortedTransaction> aborted(long from, long bound) throws IOException {
+  Read<List<AbortedTransaction>> aborted(long from, long bound) throws IOException {
     while (true) {
       long localStart = local.startOffset();
       RemoteLog remote = from < localStart ? remote() : null;
       try {
         if (remote == null) {
-          return lookUps.aborted(from, bound);
+          return Read.ready(lookUps.aborted(from, bound));
         }
-        List<AbortedTransaction> found = new ArrayList<>(remote.abortedTransactions(from, bound));
+        Read<List<AbortedTransaction>> read = remote.abortedTransactions(from, bound);
+        if (!(read instanceof Read.Ready(List<AbortedTransaction> stored))) {
+          return read;
+        }
+        List<AbortedTransaction> found = new ArrayList<>(stored);
         if (remote.openFrom() >= 0 && remote.openFrom() < bound) {
           found.addAll(lookUps.aborted(Math.max(remote.endOffset(), localStart), bound));
         }
         if (local.startOffset() == localStart) {
-          return found;
+          return Read.ready(found);
         }
       } catch (OffsetOutOfRangeException e) {
         if (local.startOffset() == localStart) {
@@ -92,32 +108,39 @@ final class TieredReads {
   }
 
   /// See [PartitionLog#offsetForTimestamp].
-  Optional<TimestampAndOffset> first(long timestamp, long bound) throws IOException {
+  Read<Optional<TimestampAndOffset>> first(long timestamp, long bound) throws IOException {
     while (true) {
       long localStart = local.startOffset();
       RemoteLog remote = remote();
       if (remote == null) {
-        return lookUps.first(timestamp, bound);
+        return Read.ready(lookUps.first(timestamp, bound));
+      }
+      Read<Optional<TimestampAndOffset>> read =
+          remote.offsetForTimestamp(timestamp, Math.min(bound, localStart));
+      if (!(read instanceof Read.Ready(Optional<TimestampAndOffset> stored))) {
+        return read;
+      } else if (stored.isEmpty() && hasGap(remote, Math.min(bound, localStart))) {
+        return awaitingMetadata();
       }
       Optional<TimestampAndOffset> found =
-          remote.offsetForTimestamp(timestamp, Math.min(bound, localStart));
-      if (found.isEmpty()) {
-        requireNoGap(remote, Math.min(bound, localStart));
-        found = lookUps.first(timestamp, Math.max(localStart, remote.startOffset()), bound);
-      }
+          stored.isPresent()
+              ? stored
+              : lookUps.first(timestamp, Math.max(localStart, remote.startOffset()), bound);
       if (local.startOffset() == localStart) {
-        return found;
+        return Read.ready(found);
       }
     }
   }
 
   /// See [PartitionLog#offsetOfMaxTimestamp].
-  Optional<TimestampAndOffset> max() throws IOException {
+  Read<Optional<TimestampAndOffset>> max() throws IOException {
     Optional<TimestampAndOffset> found = lookUps.max();
     RemoteLog remote = remote();
     long remoteMax = remote == null ? -1 : remote.maxTimestamp();
     boolean isRemote =
         remoteMax >= Math.max(0, found.map(TimestampAndOffset::timestamp).orElse(0L));
-    return isRemote ? first(remoteMax, Long.MAX_VALUE).or(() -> found) : found;
+    return isRemote
+        ? first(remoteMax, Long.MAX_VALUE).map(stored -> stored.or(() -> found))
+        : Read.ready(found);
   }
 }

@@ -78,7 +78,7 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
       long end = Math.min(range.to(), log.logEndOffset());
       while (next < end) {
         // The read reports any damage here. It counts as lost once the repair gives up.
-        try (LogSlice slice = log.read(next, READ_BYTES, end, true)) {
+        try (LogSlice slice = log.readLocal(next, READ_BYTES, end)) {
           if (slice.sizeInBytes() == 0) {
             addUpTo(end);
           } else {

@@ -145,7 +145,8 @@ public class CompactionTest {
   /// The last value of each key that a reader of committed data finds from `offset` on.
   public static Map<String, String> committed(PartitionLog log, long offset) throws IOException {
     Map<String, String> found = new HashMap<>();
-    var aborted = new PassingTransactions(log.abortedTransactions(offset, log.logEndOffset()));
+    var aborted =
+        new PassingTransactions(log.abortedTransactions(offset, log.logEndOffset()).orThrow());
     for (Fixture.Stored stored : Fixture.readAll(log, offset, 5_000)) {
       BatchCursor batch = RecordBatches.over(stored.bytes());
       batch.next();
@@ -252,7 +253,7 @@ public class CompactionTest {
           .containsOnlyKeys("key-0", "key-2", "key-4", "key-6", "key-8");
       // A batch and a marker for each, the first batch of the epoch, and the last ones of segments.
       assertThat(Fixture.readAll(log, 0, 100_000).size()).isLessThan(14);
-      assertThat(log.abortedTransactions(0, log.logEndOffset())).isEmpty();
+      assertThat(log.abortedTransactions(0, log.logEndOffset()).orThrow()).isEmpty();
     }
   }
 

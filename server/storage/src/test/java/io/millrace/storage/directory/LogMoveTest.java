@@ -118,7 +118,7 @@ final class LogMoveTest {
     end(log, 8, 0, false);
     appendInTransaction(log, 9, 0, 0, 2);
     List<Fixture.Stored> before = readAll(log, 0, 10_000);
-    List<AbortedTransaction> aborted = log.abortedTransactions(0, Long.MAX_VALUE);
+    List<AbortedTransaction> aborted = log.abortedTransactions(0, Long.MAX_VALUE).orThrow();
     assertThat(aborted).hasSize(1);
     long unstable = log.firstUnstableOffset();
 
@@ -127,7 +127,7 @@ final class LogMoveTest {
     assertThat(readAll(moved, 0, 10_000)).isEqualTo(before);
     assertThat(directories.directoryOf(moved)).isSameAs(second);
     assertThat(moved.checkpointedHighWatermark()).isEqualTo(30);
-    assertThat(moved.abortedTransactions(0, Long.MAX_VALUE)).isEqualTo(aborted);
+    assertThat(moved.abortedTransactions(0, Long.MAX_VALUE).orThrow()).isEqualTo(aborted);
     assertThat(moved.firstUnstableOffset()).isEqualTo(unstable);
     assertThat(append(moved, ofProducer(7, 0, 0, 3)).duplicate()).isTrue();
     assertThat(names(first)).isEmpty();

@@ -80,7 +80,7 @@ final class OpenFilesTest {
   private List<LogSlice> readAll() throws IOException {
     List<LogSlice> slices = new ArrayList<>();
     for (PartitionLog log : logs) {
-      slices.add(log.read(0, 1000, 1, true));
+      slices.add(log.read(0, 1000, 1, true).orThrow());
     }
     return slices;
   }

@@ -416,7 +416,7 @@ final class FullDiskTest {
       assertThat(log(directory, DELETED).logEndOffset()).isEqualTo(10);
       PartitionLog transactions = log(directory, TRANSACTIONS);
       assertThat(transactions.logEndOffset()).isEqualTo(50);
-      assertThat(transactions.abortedTransactions(0, 50)).hasSize(12);
+      assertThat(transactions.abortedTransactions(0, 50).orThrow()).hasSize(12);
     }
   }
 }

@@ -77,7 +77,7 @@ class ConsumerReadsTest {
   private static void checkRead(
       PartitionLog log, long offset, int maxBytes, long bound, List<Long> expected)
       throws IOException {
-    ConsumerReads.Read read = ConsumerReads.read(log, offset, maxBytes, bound, true);
+    ConsumerReads.Result read = ConsumerReads.read(log, offset, maxBytes, bound, true).orThrow();
     boolean isCut = read.slice().isCut();
     List<Fixture.Stored> batches = batches(read.slice());
     assertThat(read.hasRecords()).isEqualTo(!expected.isEmpty());
@@ -106,14 +106,16 @@ class ConsumerReadsTest {
           for (int i = 3_000; i < 6_000; i++) {
             append(log, i, 1, offset -> offset % 2 == 0);
           }
-          assertThat(batches(ConsumerReads.read(log, 0, 1, 6_000, true).slice()))
+          assertThat(batches(ConsumerReads.read(log, 0, 1, 6_000, true).orThrow().slice()))
               .extracting(Fixture.Stored::baseOffset)
               .containsExactly(3_000L);
-          assertThat(ConsumerReads.read(log, 0, 62, 6_000, false).slice().sizeInBytes()).isZero();
-          LogSlice first = ConsumerReads.read(log, 0, 1 << 20, 6_000, true).slice();
+          assertThat(ConsumerReads.read(log, 0, 62, 6_000, false).orThrow().slice().sizeInBytes())
+              .isZero();
+          LogSlice first = ConsumerReads.read(log, 0, 1 << 20, 6_000, true).orThrow().slice();
           assertThat(first.isCut()).isTrue();
           assertThat(batches(first)).hasSize(1_000);
-          assertThat(batches(ConsumerReads.read(log, 4_999, 1 << 20, 6_000, true).slice()))
+          assertThat(
+                  batches(ConsumerReads.read(log, 4_999, 1 << 20, 6_000, true).orThrow().slice()))
               .hasSize(500);
         });
   }

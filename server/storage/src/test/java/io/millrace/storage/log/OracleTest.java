@@ -186,7 +186,7 @@ final class OracleTest {
           records.stream()
               .filter(r -> r.offset() >= start && r.timestamp() >= timestamp)
               .findFirst();
-      assertThat(log.offsetForTimestamp(timestamp, end()))
+      assertThat(log.offsetForTimestamp(timestamp, end()).orThrow())
           .isEqualTo(
               expected.map(r -> new TimestampAndOffset(r.timestamp(), r.offset(), r.epoch())));
       if (start == log.view().segments().first().baseOffset()) {
@@ -196,7 +196,8 @@ final class OracleTest {
                 .mapToLong(Rec::timestamp)
                 .max()
                 .orElse(-1);
-        assertThat(log.offsetOfMaxTimestamp().map(TimestampAndOffset::timestamp).orElse(-1L))
+        assertThat(
+                log.offsetOfMaxTimestamp().orThrow().map(TimestampAndOffset::timestamp).orElse(-1L))
             .isEqualTo(max);
       }
     }

@@ -88,10 +88,10 @@ final class PartitionLogTest {
     for (int i = 0; i < 100; i++) {
       append(log, batch(1, 100, i));
     }
-    try (LogSlice slice = log.read(10, size - 1, 100, false)) {
+    try (LogSlice slice = log.read(10, size - 1, 100, false).orThrow()) {
       assertThat(slice.sizeInBytes()).isZero();
     }
-    try (LogSlice slice = log.read(10, size - 1, 100, true)) {
+    try (LogSlice slice = log.read(10, size - 1, 100, true).orThrow()) {
       assertThat(slice.sizeInBytes()).isEqualTo(size);
       assertThat(slice.position()).isEqualTo(10L * size);
     }
@@ -160,19 +160,21 @@ final class PartitionLogTest {
       append(log, batch(2, 100, 1000 + 10L * i));
     }
     for (int i = 0; i < 50; i++) {
-      assertThat(log.offsetForTimestamp(1000 + 10L * i, 100))
+      assertThat(log.offsetForTimestamp(1000 + 10L * i, 100).orThrow())
           .contains(new TimestampAndOffset(1000 + 10L * i, 2L * i, 0));
-      assertThat(log.offsetForTimestamp(1001 + 10L * i, 100))
+      assertThat(log.offsetForTimestamp(1001 + 10L * i, 100).orThrow())
           .contains(new TimestampAndOffset(1001 + 10L * i, 2L * i + 1, 0));
     }
-    assertThat(log.offsetForTimestamp(0, 100)).contains(new TimestampAndOffset(1000, 0, 0));
-    assertThat(log.offsetForTimestamp(2000, 100)).isEmpty();
-    assertThat(log.offsetForTimestamp(1490, 98)).isEmpty();
-    assertThat(log.offsetOfMaxTimestamp()).contains(new TimestampAndOffset(1491, 99, 0));
+    assertThat(log.offsetForTimestamp(0, 100).orThrow())
+        .contains(new TimestampAndOffset(1000, 0, 0));
+    assertThat(log.offsetForTimestamp(2000, 100).orThrow()).isEmpty();
+    assertThat(log.offsetForTimestamp(1490, 98).orThrow()).isEmpty();
+    assertThat(log.offsetOfMaxTimestamp().orThrow()).contains(new TimestampAndOffset(1491, 99, 0));
     append(log, Fixture.compressed(Compression.LZ4, 5, 5000));
     append(log, batch(1, 10, 2000));
-    assertThat(log.offsetOfMaxTimestamp()).contains(new TimestampAndOffset(5004, 104, 0));
-    assertThat(log.offsetForTimestamp(4000, 106)).contains(new TimestampAndOffset(5000, 100, 0));
+    assertThat(log.offsetOfMaxTimestamp().orThrow()).contains(new TimestampAndOffset(5004, 104, 0));
+    assertThat(log.offsetForTimestamp(4000, 106).orThrow())
+        .contains(new TimestampAndOffset(5000, 100, 0));
   }
 
   /// The first segments are deleted just before their index is read.
@@ -192,7 +194,8 @@ final class PartitionLogTest {
             log.advanceLogStartOffset(4);
             assertThat(log.reshaping().deleteExpired(0)).isEqualTo(2);
           });
-      assertThat(log.offsetForTimestamp(101, 20)).contains(new TimestampAndOffset(104, 4, 0));
+      assertThat(log.offsetForTimestamp(101, 20).orThrow())
+          .contains(new TimestampAndOffset(104, 4, 0));
     }
   }
 
@@ -275,7 +278,7 @@ final class PartitionLogTest {
         .isInstanceOf(OffsetOutOfRangeException.class);
     assertThat(Fixture.readAll(log, 7, 1000).getFirst().baseOffset()).isEqualTo(7);
     log.flush();
-    try (LogSlice held = log.read(7, 1000, 20, true)) {
+    try (LogSlice held = log.read(7, 1000, 20, true).orThrow()) {
       log.reshaping().deleteExpired(System.currentTimeMillis());
       assertThat(log.view().segments().first().baseOffset()).isEqualTo(6);
       log.updateConfig(ConfigBuilder.from(CONFIG).segmentBytes(1000).retentionBytes(500).build());
@@ -369,7 +372,9 @@ final class PartitionLogTest {
       assertThat(reopened.flushedOffset()).isEqualTo(11 + round);
       assertThat(reopened.endOffsetForEpoch(1)).isEqualTo(new EpochEndOffset(1, 10));
       assertThat(Fixture.readAll(reopened, 3, 1 << 20)).hasSize(8 + round);
-      assertThat(reopened.offsetForTimestamp(7, 100)).map(TimestampAndOffset::offset).contains(7L);
+      assertThat(reopened.offsetForTimestamp(7, 100).orThrow())
+          .map(TimestampAndOffset::offset)
+          .contains(7L);
       append(reopened, batch(1, 300, 100 + round));
       directory.close();
     }

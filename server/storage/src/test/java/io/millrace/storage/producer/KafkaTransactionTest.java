@@ -65,7 +65,7 @@ final class KafkaTransactionTest {
       }
       end = log.logEndOffset();
       log.noteCommitted(end);
-      aborted = log.abortedTransactions(0, end);
+      aborted = log.abortedTransactions(0, end).orThrow();
       active = log.activeProducers();
       firstUnstable = log.firstUnstableOffset();
     }

@@ -172,7 +172,8 @@ final class TransactionOracleTest {
     }
 
     private void checkAborted(long fetchOffset, long upperBound) throws IOException {
-      List<AbortedTransaction> aborted = log().abortedTransactions(fetchOffset, upperBound);
+      List<AbortedTransaction> aborted =
+          log().abortedTransactions(fetchOffset, upperBound).orThrow();
       assertThat(
               aborted.stream()
                   .map(one -> List.of(one.producerId(), one.firstOffset(), one.lastOffset())))

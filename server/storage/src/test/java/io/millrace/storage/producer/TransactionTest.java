@@ -85,7 +85,7 @@ final class TransactionTest {
     assertThat(lastStableOffset(10)).isEqualTo(5);
     assertThat(lastStableOffset(11)).isEqualTo(11);
     assertThat(log.firstUnstableOffset()).isEqualTo(Long.MAX_VALUE);
-    assertThat(log.abortedTransactions(0, 11))
+    assertThat(log.abortedTransactions(0, 11).orThrow())
         .containsExactly(new AbortedTransaction(2, 5, 10, 11));
   }
 
@@ -97,7 +97,7 @@ final class TransactionTest {
     assertThat(lastStableOffset(10)).isEqualTo(6);
     end(log, 1, 0, false);
     assertThat(lastStableOffset(11)).isEqualTo(11);
-    assertThat(log.abortedTransactions(6, 11))
+    assertThat(log.abortedTransactions(6, 11).orThrow())
         .containsExactly(new AbortedTransaction(1, 0, 10, 11));
   }
 
@@ -118,7 +118,7 @@ final class TransactionTest {
         .noneMatch(name -> name.endsWith(".deleted"))
         .filteredOn(name -> name.endsWith(".txnindex"))
         .allMatch(name -> LogNames.offset(name, ".txnindex").orElseThrow() >= start);
-    assertThat(log.abortedTransactions(start, log.logEndOffset()))
+    assertThat(log.abortedTransactions(start, log.logEndOffset()).orThrow())
         .isNotEmpty()
         .allMatch(aborted -> aborted.lastOffset() >= start);
   }
@@ -133,8 +133,8 @@ final class TransactionTest {
     }
     lastStableOffset(log.logEndOffset());
     log.flush();
-    try (LogSlice slice = log.read(0, 1 << 20, log.logEndOffset(), true)) {
-      assertThat(log.abortedTransactions(0, slice.endOffset())).isNotEmpty();
+    try (LogSlice slice = log.read(0, 1 << 20, log.logEndOffset(), true).orThrow()) {
+      assertThat(log.abortedTransactions(0, slice.endOffset()).orThrow()).isNotEmpty();
       log.advanceLogStartOffset(log.view().segments().get(2).baseOffset());
       assertThat(log.reshaping().deleteExpired(0)).isEqualTo(2);
       assertThatThrownBy(() -> log.abortedTransactions(0, slice.endOffset()))
@@ -221,7 +221,7 @@ final class TransactionTest {
     assertThat(log.firstUnstableOffset()).isEqualTo(end);
     log.appendMarker(1, (short) 2, 0, true, TV2, 0);
     assertThat(lastStableOffset(end + 3)).isEqualTo(end + 3);
-    assertThat(log.abortedTransactions(0, end + 3)).hasSize(1);
+    assertThat(log.abortedTransactions(0, end + 3).orThrow()).hasSize(1);
   }
 
   @Test
@@ -258,7 +258,7 @@ final class TransactionTest {
   @Test
   void aMarkerWithoutDataLeavesNoTrace() throws IOException {
     end(log, 1, 3, false);
-    assertThat(log.abortedTransactions(0, 10)).isEmpty();
+    assertThat(log.abortedTransactions(0, 10).orThrow()).isEmpty();
     assertThat(log.firstUnstableOffset()).isEqualTo(Long.MAX_VALUE);
     assertRefused(ErrorCode.INVALID_PRODUCER_EPOCH, () -> appendInTransaction(log, 1, 2, 0, 2));
   }
@@ -292,7 +292,8 @@ final class TransactionTest {
     assertThat(log.activeProducers())
         .containsExactly(new ActiveProducer(4, (short) 1, -1, 1001, -1, 0));
     log.appendMarker(4, (short) 2, 0, false, TV2, 0);
-    assertThat(log.abortedTransactions(0, 5)).containsExactly(new AbortedTransaction(4, 0, 4, 5));
+    assertThat(log.abortedTransactions(0, 5).orThrow())
+        .containsExactly(new AbortedTransaction(4, 0, 4, 5));
     assertRefused(
         ErrorCode.INVALID_PRODUCER_EPOCH,
         () -> log.append(batch(builder, 2, 10, 1000), 0, AppendOrigin.COORDINATOR));
@@ -350,7 +351,7 @@ final class TransactionTest {
   private void assertIndexesAreRebuilt(Damage damage) throws IOException {
     appendManyAborted();
     long end = log.logEndOffset();
-    List<AbortedTransaction> aborted = log.abortedTransactions(0, end);
+    List<AbortedTransaction> aborted = log.abortedTransactions(0, end).orThrow();
     assertThat(aborted).hasSize(50);
     directory.close();
     List<String> indexes =
@@ -359,8 +360,8 @@ final class TransactionTest {
     damage.to(Fixture.logFile(path, 0).resolveSibling(indexes.get(1)));
     damage.to(Fixture.logFile(path, 0).resolveSibling(indexes.getLast()));
     open();
-    assertThat(log.abortedTransactions(0, end)).isEqualTo(aborted);
-    assertThat(log.abortedTransactions(end / 2, end / 2 + 1))
+    assertThat(log.abortedTransactions(0, end).orThrow()).isEqualTo(aborted);
+    assertThat(log.abortedTransactions(end / 2, end / 2 + 1).orThrow())
         .allMatch(one -> one.lastOffset() >= end / 2 && one.firstOffset() <= end / 2);
     // As after a crash, when the files are checked.
     damage.to(Fixture.logFile(path, 0).resolveSibling(indexes.get(2)));
@@ -371,7 +372,7 @@ final class TransactionTest {
     directory.close();
     path = copy;
     open();
-    assertThat(log.abortedTransactions(0, end)).isEqualTo(aborted);
+    assertThat(log.abortedTransactions(0, end).orThrow()).isEqualTo(aborted);
   }
 
   @Test
@@ -396,7 +397,7 @@ final class TransactionTest {
   @Test
   void aWrongLastStableOffsetInAnIndexHidesNoLaterTransaction() throws IOException {
     appendManyAborted();
-    List<AbortedTransaction> aborted = log.abortedTransactions(0, log.logEndOffset());
+    List<AbortedTransaction> aborted = log.abortedTransactions(0, log.logEndOffset()).orThrow();
     directory.close();
     String first =
         Fixture.names(path).stream().filter(name -> name.endsWith(".txnindex")).toList().getFirst();
@@ -405,7 +406,7 @@ final class TransactionTest {
     bytes[TransactionIndex.ENTRY_SIZE - 3] ^= 1;
     Files.write(index, bytes);
     open();
-    assertThat(log.abortedTransactions(0, log.logEndOffset()))
+    assertThat(log.abortedTransactions(0, log.logEndOffset()).orThrow())
         .map(AbortedTransaction::firstOffset)
         .isEqualTo(aborted.stream().map(AbortedTransaction::firstOffset).toList());
   }
@@ -419,11 +420,12 @@ final class TransactionTest {
     assertThat(lastStableOffset(6)).isEqualTo(6);
     log.truncateTo(5);
     assertThat(lastStableOffset(5)).isEqualTo(3);
-    assertThat(log.abortedTransactions(0, 6)).containsExactly(new AbortedTransaction(1, 0, 2, 3));
+    assertThat(log.abortedTransactions(0, 6).orThrow())
+        .containsExactly(new AbortedTransaction(1, 0, 2, 3));
     end(log, 1, 0, true);
     assertThat(lastStableOffset(6)).isEqualTo(6);
     log.truncateTo(0);
-    assertThat(log.abortedTransactions(0, 6)).isEmpty();
+    assertThat(log.abortedTransactions(0, 6).orThrow()).isEmpty();
     assertThat(log.activeProducers()).isEmpty();
     appendInTransaction(log, 1, 0, 0, 2);
     log.truncateFullyAndStartAt(70);

@@ -124,10 +124,11 @@ final class RecoveryTest {
         next++;
       }
       assertThat(Fixture.read(log, offset, 1, end).getFirst().baseOffset()).isEqualTo(next);
-      assertThat(log.offsetForTimestamp(offset, end).orElseThrow().offset()).isEqualTo(next);
+      assertThat(log.offsetForTimestamp(offset, end).orThrow().orElseThrow().offset())
+          .isEqualTo(next);
     }
     if (end > start) {
-      assertThat(log.offsetOfMaxTimestamp().orElseThrow().offset()).isEqualTo(end - 1);
+      assertThat(log.offsetOfMaxTimestamp().orThrow().orElseThrow().offset()).isEqualTo(end - 1);
     }
   }
 

@@ -270,7 +270,7 @@ final class SegmentRepairTest {
   }
 
   private boolean isReadable(long offset) throws IOException {
-    try (LogSlice slice = log.read(offset, 1000, BATCHES, true)) {
+    try (LogSlice slice = log.read(offset, 1000, BATCHES, true).orThrow()) {
       return slice.sizeInBytes() > 0;
     } catch (DamagedBatchException e) {
       return false;

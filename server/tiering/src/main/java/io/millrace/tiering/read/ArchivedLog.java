@@ -5,7 +5,7 @@ import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.Undone;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.log.LogReader;
-import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.log.TimeLookup;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.producer.ProducerState;
@@ -19,18 +19,20 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// Reads the extents of one partition as a log. See [io.millrace.storage.log.RemoteLog] for the
 /// methods. What is lost of a skipped extent reads as a batch without records.
 public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
-  public LogSlice read(long offset, int maxBytes, long bound) throws IOException {
+  public Read<LogSlice> read(long offset, int maxBytes, long bound) throws IOException {
     List<Extent> extents = archive.extents();
     for (int i = archive.indexOf(offset);
         i < extents.size() && Math.max(offset, extents.get(i).baseOffset()) < bound;
         i++) {
       Extent extent = extents.get(i);
-      ExtentIndex index = index(extent);
+      Read<ExtentIndex> indexRead = index(extent);
+      if (!(indexRead instanceof Read.Ready(ExtentIndex index))) {
+        return indexRead.asPending();
+      }
       int number = index.blockOf(offset);
       long from = Math.max(offset, extent.baseOffset());
       long end = Math.min(bound, extent.endOffset());
@@ -40,8 +42,10 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
       // Otherwise the offset lies in a gap at the end of the extent.
       if (number < index.blocks().size()) {
         ExtentIndex.Block block = index.blocks().get(number);
-        ByteBuffer batches = block(extent, block);
-        if (!batches.hasRemaining()) {
+        Read<ByteBuffer> blockRead = block(extent, block);
+        if (!(blockRead instanceof Read.Ready(ByteBuffer batches))) {
+          return blockRead.asPending();
+        } else if (!batches.hasRemaining()) {
           return hole(from, Math.min(end, block.lastOffset() + 1));
         }
         LogSlice slice = slice(batches, offset, maxBytes, end);
@@ -51,33 +55,33 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
           downloads.readAhead(extents.subList(i, extents.size()), index, number, bound);
         }
         if (slice.sizeInBytes() > 0) {
-          return slice;
+          return Read.ready(slice);
         }
       }
     }
     long end = Math.min(bound, archive.end());
     // Retention may have deleted the last records before their upload.
-    return offset < end ? hole(offset, end) : LogSlice.none();
+    return offset < end ? hole(offset, end) : Read.ready(LogSlice.none());
   }
 
   /// Takes a consumer past offsets without records, even at the end of the log.
-  private static LogSlice hole(long from, long to) {
+  private static Read<LogSlice> hole(long from, long to) {
     long end = Math.min(to, from + Integer.MAX_VALUE);
-    return LogSlice.inMemory(BatchHeader.empty(from, end - 1, -1), end, true);
+    return Read.ready(LogSlice.inMemory(BatchHeader.empty(from, end - 1, -1), end, true));
   }
 
   /// The batches of a block; none if it is lost, and its extent skipped.
-  public ByteBuffer block(Extent extent, ExtentIndex.Block block) throws IOException {
+  public Read<ByteBuffer> block(Extent extent, ExtentIndex.Block block) throws IOException {
     try {
       return downloads.block(extent, block);
     } catch (IOException e) {
       requireSkipped(extent, e);
-      return ByteBuffer.allocate(0);
+      return Read.ready(ByteBuffer.allocate(0));
     }
   }
 
   /// The index of an extent, or a stand-in if it is lost and the extent skipped.
-  public ExtentIndex index(Extent extent) throws IOException {
+  public Read<ExtentIndex> index(Extent extent) throws IOException {
     try {
       return downloads.index(extent);
     } catch (IOException e) {
@@ -87,22 +91,25 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
   }
 
   private static void requireSkipped(Extent extent, IOException failure) throws IOException {
-    if (failure instanceof RemoteReadPending || !extent.isSkipped()) {
+    if (!extent.isSkipped()) {
       throw failure;
     }
   }
 
   /// An index without blocks, which ends the transactions that earlier extents have begun. One that
   /// the lost extent may have aborted counts as aborted.
-  private ExtentIndex standIn(Extent lost) throws IOException {
+  private Read<ExtentIndex> standIn(Extent lost) throws IOException {
     int number = archive.indexOf(lost.baseOffset());
     Extent before = number == 0 ? null : archive.extents().get(number - 1);
+    return before == null || before.openFrom() < 0
+        ? Read.ready(standIn(lost, List.of()))
+        : index(before).map(index -> standIn(lost, index.producerStates().all()));
+  }
+
+  private static ExtentIndex standIn(Extent lost, Iterable<ProducerState> producersBefore) {
     List<ExtentIndex.Transaction> ended = new ArrayList<>();
     List<ProducerState> open = new ArrayList<>();
-    for (ProducerState each :
-        before == null || before.openFrom() < 0
-            ? List.<ProducerState>of()
-            : index(before).producerStates().all()) {
+    for (ProducerState each : producersBefore) {
       long first = each.currentTransactionFirstOffset();
       if (first >= 0 && first != lost.openFrom()) {
         boolean isCommitted = lost.abortedFrom() < 0 || first < lost.abortedFrom();
@@ -119,11 +126,12 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
   }
 
   /// The producer snapshot as of the end; empty if there are no producers.
-  public Optional<ByteBuffer> producers() throws IOException {
+  public Read<Optional<ByteBuffer>> producers() throws IOException {
     List<Extent> extents = archive.extents();
     return extents.isEmpty() || !extents.getLast().hasProducers()
-        ? Optional.empty()
-        : Optional.of(index(extents.getLast()).producers()).filter(ByteBuffer::hasRemaining);
+        ? Read.ready(Optional.empty())
+        : index(extents.getLast())
+            .map(index -> Optional.of(index.producers()).filter(ByteBuffer::hasRemaining));
   }
 
   private LogSlice slice(ByteBuffer block, long offset, int maxBytes, long bound) {
@@ -154,12 +162,17 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
 
   /// The catalog says which indexes matter, so a reader downloads no others, however far the
   /// markers are.
-  public List<AbortedTransaction> abortedTransactions(long from, long bound) throws IOException {
+  public Read<List<AbortedTransaction>> abortedTransactions(long from, long bound)
+      throws IOException {
     List<AbortedTransaction> found = new ArrayList<>();
     for (Extent extent :
         archive.extents().subList(archive.indexOf(from), archive.extents().size())) {
       if (extent.abortedFrom() >= 0 && extent.abortedFrom() < bound) {
-        for (ExtentIndex.Transaction each : index(extent).transactions()) {
+        Read<ExtentIndex> read = index(extent);
+        if (!(read instanceof Read.Ready(ExtentIndex index))) {
+          return read.asPending();
+        }
+        for (ExtentIndex.Transaction each : index.transactions()) {
           if (!each.isCommitted() && each.markerOffset() < extent.endOffset()) {
             addIfWithin(
                 each.producerId(), each.firstOffset(), each.markerOffset(), from, bound, found);
@@ -174,7 +187,7 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
       addIfWithin(each.producerId(), each.firstOffset(), each.lastOffset(), from, bound, found);
     }
     found.sort(Comparator.comparingLong(AbortedTransaction::lastOffset));
-    return found;
+    return Read.ready(found);
   }
 
   private static void addIfWithin(
@@ -189,23 +202,30 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
     }
   }
 
-  public Optional<TimestampAndOffset> offsetForTimestamp(long timestamp, long bound)
+  public Read<Optional<TimestampAndOffset>> offsetForTimestamp(long timestamp, long bound)
       throws IOException {
     for (Extent extent : archive.extents()) {
       if (extent.baseOffset() < bound && extent.maxTimestamp() >= timestamp) {
-        TimestampAndOffset found = firstIn(extent, timestamp);
-        if (found != null && found.offset() < extent.endOffset()) {
-          return Optional.of(found).filter(each -> each.offset() < bound);
+        Read<Optional<TimestampAndOffset>> read =
+            index(extent).then(index -> firstIn(extent, index, timestamp));
+        if (!(read instanceof Read.Ready(Optional<TimestampAndOffset> found))) {
+          return read;
+        } else if (found.isPresent() && found.get().offset() < extent.endOffset()) {
+          return Read.ready(found.filter(each -> each.offset() < bound));
         }
       }
     }
-    return Optional.empty();
+    return Read.ready(Optional.empty());
   }
 
-  private @Nullable TimestampAndOffset firstIn(Extent extent, long timestamp) throws IOException {
-    for (ExtentIndex.Block block : index(extent).blocks()) {
+  private Read<Optional<TimestampAndOffset>> firstIn(
+      Extent extent, ExtentIndex index, long timestamp) throws IOException {
+    for (ExtentIndex.Block block : index.blocks()) {
       if (block.maxTimestamp() >= timestamp && block.lastOffset() >= archive.start()) {
-        ByteBuffer batches = block(extent, block);
+        Read<ByteBuffer> read = block(extent, block);
+        if (!(read instanceof Read.Ready(ByteBuffer batches))) {
+          return read.asPending();
+        }
         downloads.release(extent, block);
         for (int at = 0, size; at < batches.limit(); at += size) {
           size = (int) BatchHeader.sizeInBytes(batches, at);
@@ -214,12 +234,12 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
                   ? null
                   : TimeLookup.firstIn(batches.slice(at, size), timestamp, archive.start());
           if (found != null) {
-            return found;
+            return Read.ready(Optional.of(found));
           }
         }
       }
     }
-    return null;
+    return Read.ready(Optional.empty());
   }
 
   public long estimateTimestamp(long offset) {
@@ -237,27 +257,35 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
 
   /// Returns a copy of the next batches below `bound`, in which an empty batch stands for each
   /// marker and each aborted batch. Empty if there are none.
-  public ByteBuffer readCommitted(long offset, long bound) throws IOException {
-    try (LogSlice slice = read(offset, Integer.MAX_VALUE, bound)) {
-      ByteBuffer all = ByteBuffer.allocate(slice.sizeInBytes());
-      if (slice.sizeInBytes() == 0) {
-        return all;
-      }
-      List<AbortedTransaction> aborted = abortedTransactions(offset, slice.endOffset());
-      slice.file().read(all, 0);
-      ByteBuffer kept = ByteBuffer.allocate(all.capacity());
-      for (int at = 0, size; at < all.limit(); at += size) {
-        size = (int) BatchHeader.sizeInBytes(all, at);
-        kept.put(
-            BatchHeader.isControl(all, at) || isAborted(all, at, aborted)
-                ? BatchHeader.empty(
-                    BatchHeader.baseOffset(all, at),
-                    BatchHeader.lastOffset(all, at),
-                    BatchHeader.leaderEpoch(all, at))
-                : all.slice(at, size));
-      }
-      return kept.flip();
+  public Read<ByteBuffer> readCommitted(long offset, long bound) throws IOException {
+    return read(offset, Integer.MAX_VALUE, bound)
+        .then(
+            slice -> {
+              try (slice) {
+                return slice.sizeInBytes() == 0
+                    ? Read.ready(ByteBuffer.allocate(0))
+                    : abortedTransactions(offset, slice.endOffset())
+                        .map(aborted -> committedOf(slice, aborted));
+              }
+            });
+  }
+
+  private static ByteBuffer committedOf(LogSlice slice, List<AbortedTransaction> aborted)
+      throws IOException {
+    ByteBuffer all = ByteBuffer.allocate(slice.sizeInBytes());
+    slice.file().read(all, 0);
+    ByteBuffer kept = ByteBuffer.allocate(all.capacity());
+    for (int at = 0, size; at < all.limit(); at += size) {
+      size = (int) BatchHeader.sizeInBytes(all, at);
+      kept.put(
+          BatchHeader.isControl(all, at) || isAborted(all, at, aborted)
+              ? BatchHeader.empty(
+                  BatchHeader.baseOffset(all, at),
+                  BatchHeader.lastOffset(all, at),
+                  BatchHeader.leaderEpoch(all, at))
+              : all.slice(at, size));
     }
+    return kept.flip();
   }
 
   private static boolean isAborted(ByteBuffer batches, int at, List<AbortedTransaction> aborted) {

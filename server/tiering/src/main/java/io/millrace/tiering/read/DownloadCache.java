@@ -5,7 +5,7 @@ import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
-import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.log.Read;
 import io.millrace.tiering.bucket.StoreFailure;
 import java.io.Closeable;
 import java.io.IOException;
@@ -110,14 +110,14 @@ final class DownloadCache<V> implements Closeable {
     return usedBytes.get();
   }
 
-  /// Returns a value, or throws [RemoteReadPending] until it is there. Throws another exception if
-  /// the store has lost or damaged it.
-  V get(Item item, Download<V> download) throws IOException {
+  /// Returns a value, or begins its download. Throws an exception if the store has lost or damaged
+  /// it.
+  Read<V> get(Item item, Download<V> download) throws IOException {
     lock.lock();
     try {
       Entry<V> entry = entries.get(item);
       if (entry != null && entry.value != null) {
-        return entry.value;
+        return Read.ready(entry.value);
       } else if (entry == null) {
         entry = start(List.of(item), download, limits.bytes) ? entries.get(item) : null;
       } else if (!entry.isLoading
@@ -130,7 +130,7 @@ final class DownloadCache<V> implements Closeable {
         throw new IOException(failure.getMessage(), failure);
       }
       Entry<V> awaited = entry;
-      throw new RemoteReadPending(
+      return new Read.Pending<>(
           listener -> listen(awaited, listener), failure == null ? null : failure.getMessage());
     } finally {
       lock.unlock();

@@ -1,29 +1,35 @@
 package io.millrace.tiering.read;
 
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.storage.log.Read;
 import io.millrace.tiering.TieringSettings;
 import io.millrace.tiering.bucket.Buckets;
 import io.millrace.tiering.bucket.Pace;
+import io.millrace.tiering.bucket.StoreFailure;
 import io.millrace.tiering.extent.ExtentIndex;
 import io.millrace.tiering.extent.ExtentReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// The indexes and blocks of extents, from a node's caches. Methods throw
-/// [io.millrace.storage.log.RemoteReadPending] until a download has ended.
+/// The indexes and blocks of extents, from a node's caches. A read is pending until its download
+/// has ended.
 public final class Downloads implements Closeable {
   /// How far a reader that goes from block to block is read ahead.
   private static final int AHEAD_BYTES = 32 << 20;
 
   private static final int AHEAD_EXTENTS = 8;
 
+  private final Clock clock;
   private final ExtentReader reader;
   private final Pace pace;
   private final int blocksPerRequest;
@@ -38,6 +44,7 @@ public final class Downloads implements Closeable {
         Math.min(
             settings.cacheBytes() / 4,
             config.get().get(BrokerKeys.REMOTE_LOG_INDEX_FILE_CACHE_TOTAL_SIZE_BYTES));
+    clock = host.clock();
     reader = new ExtentReader(buckets);
     // Each request costs both sides CPU, but several readers have to fit into the cache.
     blocksPerRequest =
@@ -62,10 +69,32 @@ public final class Downloads implements Closeable {
     return indexes.usedBytes() + blocks.usedBytes();
   }
 
-  public ExtentIndex index(Extent extent) throws IOException {
-    ExtentIndex index = indexes.get(indexOf(extent), () -> List.of(reader.index(extent)));
-    indexes.release(indexOf(extent));
+  public Read<ExtentIndex> index(Extent extent) throws IOException {
+    Read<ExtentIndex> index = indexes.get(indexOf(extent), () -> List.of(reader.index(extent)));
+    if (index instanceof Read.Ready) {
+      indexes.release(indexOf(extent));
+    }
     return index;
+  }
+
+  /// Repeats a read until its downloads have ended. Throws a [StoreFailure] as soon as the store
+  /// has failed one of them, or after `limit`.
+  public <T> T await(Duration limit, Read.Attempt<T> attempt)
+      throws IOException, InterruptedException {
+    Deadline deadline = clock.deadlineIn(limit);
+    while (true) {
+      switch (attempt.run()) {
+        case Read.Ready<T>(T value) -> {
+          return value;
+        }
+        case Read.Pending<T> pending -> {
+          if (pending.hasFailed() || clock.isPast(deadline)) {
+            throw new StoreFailure(pending.reason(), null);
+          }
+          pending.await(clock, deadline);
+        }
+      }
+    }
   }
 
   /// Starts to download an index that will be needed soon.
@@ -79,8 +108,10 @@ public final class Downloads implements Closeable {
   }
 
   /// The batches of a block, which others share.
-  public ByteBuffer block(Extent extent, ExtentIndex.Block block) throws IOException {
-    return blocks.get(itemOf(extent, block), download(extent, List.of(block))).duplicate();
+  public Read<ByteBuffer> block(Extent extent, ExtentIndex.Block block) throws IOException {
+    return blocks
+        .get(itemOf(extent, block), download(extent, List.of(block)))
+        .map(ByteBuffer::duplicate);
   }
 
   /// Lets a block be evicted before those that nobody has read yet.

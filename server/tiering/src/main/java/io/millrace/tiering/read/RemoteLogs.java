@@ -13,6 +13,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.LogSlice;
@@ -115,17 +116,18 @@ public record RemoteLogs(
     }
 
     @Override
-    public LogSlice read(long offset, int maxBytes, long bound) throws IOException {
+    public Read<LogSlice> read(long offset, int maxBytes, long bound) throws IOException {
       return log.read(offset, maxBytes, bound);
     }
 
     @Override
-    public List<AbortedTransaction> abortedTransactions(long from, long bound) throws IOException {
+    public Read<List<AbortedTransaction>> abortedTransactions(long from, long bound)
+        throws IOException {
       return log.abortedTransactions(from, bound);
     }
 
     @Override
-    public Optional<TimestampAndOffset> offsetForTimestamp(long timestamp, long bound)
+    public Read<Optional<TimestampAndOffset>> offsetForTimestamp(long timestamp, long bound)
         throws IOException {
       return log.offsetForTimestamp(timestamp, bound);
     }
@@ -141,7 +143,7 @@ public record RemoteLogs(
     }
 
     @Override
-    public Optional<ByteBuffer> producers() throws IOException {
+    public Read<Optional<ByteBuffer>> producers() throws IOException {
       return log.producers();
     }
 

@@ -8,7 +8,7 @@ import io.millrace.replication.Replica;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.log.PartitionLog;
-import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.tiering.Catalog;
 import java.io.IOException;
@@ -55,11 +55,10 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
     if (log.logEndOffset() >= archive.end() && !diverges) {
       return true;
     }
-    Optional<ByteBuffer> producers;
-    try {
-      producers = new ArchivedLog(archive, downloads).producers();
-    } catch (IOException e) {
-      return await(log, e);
+    Optional<Optional<ByteBuffer>> producers =
+        tryRead(log, new ArchivedLog(archive, downloads)::producers);
+    if (producers.isEmpty()) {
+      return false;
     }
     if (log.logEndOffset() > log.logStartOffset()) {
       LOG.warn(
@@ -67,7 +66,7 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
           log.partition(),
           archive.end());
     }
-    replica.resetTo(archive.end(), producers);
+    replica.resetTo(archive.end(), producers.get());
     return true;
   }
 
@@ -89,13 +88,13 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
       replica.resetTo(archive.start());
     }
     for (long from = log.logEndOffset(); from < end; ) {
-      ByteBuffer batches;
-      try {
-        batches = new ArchivedLog(archive, downloads).readCommitted(from, end);
-      } catch (IOException e) {
-        return await(log, e);
-      }
-      if (!batches.hasRemaining()) {
+      long offset = from;
+      ByteBuffer batches =
+          tryRead(log, () -> new ArchivedLog(archive, downloads).readCommitted(offset, end))
+              .orElse(null);
+      if (batches == null) {
+        return false;
+      } else if (!batches.hasRemaining()) {
         break;
       }
       for (int at = 0; at < batches.limit(); at += (int) BatchHeader.sizeInBytes(batches, at)) {
@@ -116,15 +115,21 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
     return true;
   }
 
-  private boolean await(PartitionLog log, IOException reason) {
-    if (reason instanceof RemoteReadPending pending && !pending.hasFailed()) {
-      pending.whenDone(tryAgain);
-    } else {
+  /// Empty if the download has not ended, or has failed.
+  private <T> Optional<T> tryRead(PartitionLog log, Read.Attempt<T> attempt) {
+    try {
+      Read<T> read = attempt.run();
+      if (read instanceof Read.Pending<T> pending && !pending.hasFailed()) {
+        pending.whenDone(tryAgain);
+        return Optional.empty();
+      }
+      return Optional.of(read.orThrow());
+    } catch (IOException e) {
       LOG.warn(
           "{} is offline until the store delivers its records: {}",
           log.partition(),
-          reason.getMessage());
+          e.getMessage());
+      return Optional.empty();
     }
-    return false;
   }
 }

@@ -9,13 +9,12 @@ import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
 import io.millrace.protocol.Uuid;
-import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.log.Read;
 import io.millrace.tiering.OpenLoss;
 import io.millrace.tiering.TieringSettings;
 import io.millrace.tiering.backup.Manifest;
 import io.millrace.tiering.bucket.Buckets;
 import io.millrace.tiering.bucket.Inventory;
-import io.millrace.tiering.bucket.StoreFailure;
 import io.millrace.tiering.read.Downloads;
 import java.io.Closeable;
 import java.io.IOException;
@@ -182,17 +181,8 @@ public final class Backup implements Closeable {
   }
 
   /// Repeats a read until its downloads have ended, or one has failed.
-  <T> T await(RemoteReadPending.Read<T> read) throws IOException, InterruptedException {
-    return RemoteReadPending.await(
-        clock,
-        clock.deadlineIn(PATIENCE),
-        () -> {
-          try {
-            return read.run();
-          } catch (RemoteReadPending pending) {
-            throw pending.hasFailed() ? new StoreFailure(pending.getMessage(), pending) : pending;
-          }
-        });
+  <T> T await(Read.Attempt<T> read) throws IOException, InterruptedException {
+    return downloads.await(PATIENCE, read);
   }
 
   @Override

@@ -8,7 +8,6 @@ import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
-import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.segment.LogSlice;
 import io.millrace.tiering.bucket.ObjectWriter;
@@ -180,15 +179,16 @@ final class Wave implements AutoCloseable {
       return extent.isEmpty()
           ? Optional.empty()
           : Optional.of(
-              RemoteReadPending.await(
-                  site.clock(),
-                  site.clock().deadlineIn(INDEX_WAIT),
-                  () ->
-                      indexOrFailure(
-                          extent.get(),
-                          job.hasLocalProducers() ? Optional.empty() : Optional.of(archive))));
-    } catch (RemoteReadPending | StoreFailure e) {
-      throw new StoreFailure(e.getMessage(), e);
+              site.downloads()
+                  .await(
+                      INDEX_WAIT,
+                      // Only a job without local producers takes the stand-in for a lost index.
+                      () ->
+                          job.hasLocalProducers()
+                              ? site.downloads().index(extent.get())
+                              : new ArchivedLog(archive, site.downloads()).index(extent.get())));
+    } catch (StoreFailure e) {
+      throw e;
     } catch (IOException e) {
       if (!job.hasLocalProducers()) {
         throw e;
@@ -203,18 +203,6 @@ final class Wave implements AutoCloseable {
           .reshaping()
           .producersAt(job.from())
           .map(producers -> new ExtentIndex(List.of(), List.of(), producers));
-    }
-  }
-
-  /// @param archive lets a stand-in replace the lost index of a skipped extent
-  private ExtentIndex indexOrFailure(Extent extent, Optional<PartitionArchive> archive)
-      throws IOException {
-    try {
-      return archive.isPresent()
-          ? new ArchivedLog(archive.get(), site.downloads()).index(extent)
-          : site.downloads().index(extent);
-    } catch (RemoteReadPending pending) {
-      throw pending.hasFailed() ? new StoreFailure(pending.getMessage(), pending) : pending;
     }
   }
 

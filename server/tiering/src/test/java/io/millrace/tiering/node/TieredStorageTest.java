@@ -27,7 +27,7 @@ import io.millrace.protocol.message.RedriveRecordsRequest;
 import io.millrace.protocol.message.RedriveRecordsResponse;
 import io.millrace.simulator.SimulatedStore.Request;
 import io.millrace.simulator.StoreFaults.Fault;
-import io.millrace.storage.log.RemoteReadPending;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.segment.AbortedTransaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -213,10 +213,11 @@ final class TieredStorageTest {
       List<AbortedTransaction> aborted =
           site.ask(
               _ ->
-                  RemoteReadPending.await(
-                      site.host.clock(),
-                      Deadline.NEVER,
-                      () -> site.log(site.leader("cold"), "cold").abortedTransactions(0, 4)));
+                  Read.await(
+                          site.host.clock(),
+                          Deadline.NEVER,
+                          () -> site.log(site.leader("cold"), "cold").abortedTransactions(0, 4))
+                      .orThrow());
 
       assertThat(aborted).extracting(AbortedTransaction::firstOffset).containsExactly(2L);
       assertThat(site.archive("cold").extents()).hasSizeGreaterThan(10);
@@ -460,7 +461,7 @@ final class TieredStorageTest {
               () ->
                   site.ask(
                       _ ->
-                          RemoteReadPending.await(
+                          Read.await(
                               site.host.clock(),
                               Deadline.NEVER,
                               () -> site.log(site.leader("cold"), "cold").read(0, 1000, 1, true))))

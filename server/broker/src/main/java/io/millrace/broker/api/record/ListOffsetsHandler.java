@@ -15,8 +15,8 @@ import io.millrace.replication.IsolationLevel;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.log.RemoteLog;
-import io.millrace.storage.log.RemoteReadPending;
 import io.millrace.storage.segment.TimestampAndOffset;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,7 +74,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
 
   @Override
   public Reply handle(ListOffsetsRequest request, RequestContext context) {
-    List<RemoteReadPending> pending = new ArrayList<>();
+    List<Read.Pending<?>> pending = new ArrayList<>();
     ListOffsetsResponse response = answer(request, context.version(), pending);
     if (pending.isEmpty()) {
       return new Reply.Now(response);
@@ -89,7 +89,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
   private ListOffsetsResponse await(ListOffsetsRequest request, short version, Deadline deadline)
       throws InterruptedException {
     while (true) {
-      List<RemoteReadPending> pending = new ArrayList<>();
+      List<Read.Pending<?>> pending = new ArrayList<>();
       ListOffsetsResponse response = answer(request, version, pending);
       if (pending.isEmpty() || clock.isPast(deadline)) {
         return response;
@@ -100,22 +100,17 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
 
   /// @param pending receives the reasons of the partitions that are answered with a timeout
   private ListOffsetsResponse answer(
-      ListOffsetsRequest request, short version, List<RemoteReadPending> pending) {
+      ListOffsetsRequest request, short version, List<Read.Pending<?>> pending) {
     Set<PartitionKey> duplicates = duplicates(request);
     List<ListOffsetsResponse.ListOffsetsTopicResponse> topics = new ArrayList<>();
     for (ListOffsetsRequest.ListOffsetsTopic topic : request.topics()) {
       List<ListOffsetsResponse.ListOffsetsPartitionResponse> found = new ArrayList<>();
       for (ListOffsetsRequest.ListOffsetsPartition partition : topic.partitions()) {
         PartitionKey key = PartitionKey.byName(topic.name(), partition.partitionIndex());
-        try {
-          found.add(
-              duplicates.contains(key)
-                  ? failed(partition, ErrorCode.INVALID_REQUEST)
-                  : find(key, partition, request, version));
-        } catch (RemoteReadPending e) {
-          pending.add(e);
-          found.add(failed(partition, ErrorCode.REQUEST_TIMED_OUT));
-        }
+        found.add(
+            duplicates.contains(key)
+                ? failed(partition, ErrorCode.INVALID_REQUEST)
+                : find(key, partition, request, version, pending));
       }
       topics.add(
           ListOffsetsResponse.ListOffsetsTopicResponse.builder()
@@ -144,8 +139,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
       PartitionKey key,
       ListOffsetsRequest.ListOffsetsPartition wanted,
       ListOffsetsRequest request,
-      short version)
-      throws RemoteReadPending {
+      short version,
+      List<Read.Pending<?>> pending) {
     Optional<? extends HostedPartition> found =
         request.replicaId() == DEBUGGING_CONSUMER
             ? partitions.findHosted(key)
@@ -171,7 +166,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
         isConsumer
             ? partition.readableEnd(IsolationLevel.forId(request.isolationLevel()))
             : partition.log().logEndOffset();
-    return find(partition, wanted, end, isCertain, version);
+    return find(partition, wanted, end, isCertain, version, pending);
   }
 
   private static ListOffsetsResponse.ListOffsetsPartitionResponse find(
@@ -179,21 +174,24 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
       ListOffsetsRequest.ListOffsetsPartition wanted,
       long end,
       boolean isCertain,
-      short version)
-      throws RemoteReadPending {
+      short version,
+      List<Read.Pending<?>> pending) {
     try {
-      TimestampAndOffset found = find(partition.log(), wanted.timestamp(), end);
-      if (found.equals(NONE) && wanted.timestamp() > LATEST && !isCertain) {
-        return failed(wanted, notAvailable(version));
-      }
-      return ListOffsetsResponse.ListOffsetsPartitionResponse.builder()
-          .partitionIndex(wanted.partitionIndex())
-          .timestamp(found.timestamp())
-          .offset(found.offset())
-          .leaderEpoch(version >= 4 ? found.leaderEpoch() : -1)
-          .build();
-    } catch (RemoteReadPending e) {
-      throw e;
+      return switch (find(partition.log(), wanted.timestamp(), end)) {
+        case Read.Pending<TimestampAndOffset> download -> {
+          pending.add(download);
+          yield failed(wanted, ErrorCode.REQUEST_TIMED_OUT);
+        }
+        case Read.Ready(TimestampAndOffset found) ->
+            found.equals(NONE) && wanted.timestamp() > LATEST && !isCertain
+                ? failed(wanted, notAvailable(version))
+                : ListOffsetsResponse.ListOffsetsPartitionResponse.builder()
+                    .partitionIndex(wanted.partitionIndex())
+                    .timestamp(found.timestamp())
+                    .offset(found.offset())
+                    .leaderEpoch(version >= 4 ? found.leaderEpoch() : -1)
+                    .build();
+      };
     } catch (IOException e) {
       LOG.error("Cannot look for an offset in {}", partition.name(), e);
       return failed(wanted, ErrorCode.KAFKA_STORAGE_ERROR);
@@ -225,26 +223,27 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
     return timestamp == LATEST_TIERED ? 9 : 11;
   }
 
-  private static TimestampAndOffset find(PartitionLog log, long timestamp, long end)
+  private static Read<TimestampAndOffset> find(PartitionLog log, long timestamp, long end)
       throws IOException {
     if (timestamp == LATEST) {
-      return new TimestampAndOffset(-1, end, log.latestEpoch());
+      return Read.ready(new TimestampAndOffset(-1, end, log.latestEpoch()));
     }
     RemoteLog remote = log.remote();
     if (timestamp == EARLIEST) {
-      return at(log, log.firstOffset());
+      return Read.ready(at(log, log.firstOffset()));
     } else if (timestamp == EARLIEST_LOCAL) {
-      return at(log, Math.max(log.firstOffset(), log.logStartOffset()));
+      return Read.ready(at(log, Math.max(log.firstOffset(), log.logStartOffset())));
     } else if (timestamp == LATEST_TIERED || timestamp == EARLIEST_PENDING_UPLOAD) {
-      return remote == null || remote.endOffset() == remote.startOffset()
-          ? NONE
-          : at(log, remote.endOffset() - (timestamp == LATEST_TIERED ? 1 : 0));
+      return Read.ready(
+          remote == null || remote.endOffset() == remote.startOffset()
+              ? NONE
+              : at(log, remote.endOffset() - (timestamp == LATEST_TIERED ? 1 : 0)));
     }
-    Optional<TimestampAndOffset> found =
+    Read<Optional<TimestampAndOffset>> read =
         timestamp == MAX_TIMESTAMP
             ? log.offsetOfMaxTimestamp()
             : log.offsetForTimestamp(timestamp, end);
-    return found.filter(record -> record.offset() < end).orElse(NONE);
+    return read.map(found -> found.filter(record -> record.offset() < end).orElse(NONE));
   }
 
   private static TimestampAndOffset at(PartitionLog log, long offset) {
