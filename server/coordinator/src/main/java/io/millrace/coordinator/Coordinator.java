@@ -1,5 +1,6 @@
 package io.millrace.coordinator;
 
+import io.millrace.host.Backoff;
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.CommittedMetadata;
@@ -25,11 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class Coordinator<M extends Machine> implements Closeable, ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
 
-  /// The delay before a failed partition is reloaded. It doubles with each failure.
-  private static final Duration RELOAD_PAUSE = Duration.ofSeconds(1);
-
-  /// The maximum reload delay. A shard that served for longer than this resets the backoff.
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+  /// The delays before a failed partition is reloaded. A shard that has served for longer than the
+  /// maximum begins with the first again.
+  private static final Backoff.Pauses RELOAD_PAUSES =
+      new Backoff.Pauses(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
   /// How soon machines are asked to evict state once the budget is tight.
   private static final Duration MAKE_ROOM_DELAY = Duration.ofMillis(50);
@@ -117,34 +117,29 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
     if (before != null) {
       before.close();
     }
-    start(shard, partition, false, RELOAD_PAUSE);
+    start(shard, partition, false, 0);
   }
 
-  private void start(Shard<M> shard, LedPartition partition, boolean isRepeated, Duration pause) {
+  private void start(Shard<M> shard, LedPartition partition, boolean isRepeated, int failures) {
     long startedNanos = host.clock().nanos();
     shard.start(
         isRepeated,
         () -> {
-          boolean isNew = host.clock().nanos() - startedNanos > LONGEST_PAUSE.toNanos();
-          Duration next = isNew ? RELOAD_PAUSE : pause;
+          boolean isNew = host.clock().nanos() - startedNanos > RELOAD_PAUSES.max().toNanos();
+          int next = isNew ? 1 : failures + 1;
           host.tasks().start("reload-" + partition.name(), () -> reload(shard, partition, next));
         });
   }
 
   /// Reloads a partition after a delay. Unreadable data may have been repaired from another replica
   /// by then. If an append failed, the state in memory was ahead of the log.
-  private void reload(Shard<M> failed, LedPartition partition, Duration pause)
+  private void reload(Shard<M> failed, LedPartition partition, int failures)
       throws InterruptedException {
-    host.clock().sleep(pause);
+    host.clock().sleep(RELOAD_PAUSES.after(failures));
     Shard<M> next = newShard(partition);
     if (shards.replace(partition.name().partition(), failed, next)) {
       failed.close();
-      Duration longer = pause.multipliedBy(2);
-      start(
-          next,
-          partition,
-          !failed.wasLoaded(),
-          longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE);
+      start(next, partition, !failed.wasLoaded(), failures);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Backoff;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.DiskFullException;
@@ -38,8 +39,6 @@ final class LeaderFetcher {
 
   /// The backoff after the first failure. Each further failure doubles it.
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(20);
-
-  private static final int MAX_DOUBLINGS = 20;
 
   /// How much longer than the requested wait a leader may take to respond.
   private static final Duration GRACE = Duration.ofSeconds(10);
@@ -336,8 +335,7 @@ final class LeaderFetcher {
   }
 
   private Duration backoff(int failuresBefore) {
-    Duration doubled = FIRST_BACKOFF.multipliedBy(1L << Math.min(failuresBefore, MAX_DOUBLINGS));
-    return doubled.compareTo(options.maxBackoff()) < 0 ? doubled : options.maxBackoff();
+    return new Backoff.Pauses(FIRST_BACKOFF, options.maxBackoff()).after(failuresBefore + 1);
   }
 
   private void disconnect() {

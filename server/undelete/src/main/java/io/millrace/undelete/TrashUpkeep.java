@@ -2,8 +2,7 @@ package io.millrace.undelete;
 
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Host;
-import io.millrace.host.StopSignal;
-import io.millrace.host.Tasks;
+import io.millrace.host.Periodic;
 import io.millrace.listeners.metrics.Exposition;
 import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.listeners.settings.BrokerSettings;
@@ -24,7 +23,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +38,8 @@ public final class TrashUpkeep implements ImageListener, MetricSource, Closeable
   private final LogDirectories directories;
   private final TrashChannel controller;
   private final Runnable finishTransactions;
-  private final StopSignal stop;
+  private final Periodic task;
   private final AtomicLong evictions = new AtomicLong();
-  private volatile Tasks.@Nullable Task task;
 
   /// @param finishTransactions ends what is still open in undeleted topics
   public TrashUpkeep(
@@ -58,35 +55,33 @@ public final class TrashUpkeep implements ImageListener, MetricSource, Closeable
     this.directories = directories;
     this.controller = controller;
     this.finishTransactions = finishTransactions;
-    this.stop = new StopSignal(host.clock());
+    this.task = new Periodic(host, "trash");
   }
 
   @Override
   public void onImage(ImageDelta delta) {
-    if (task == null && !delta.after().topics().trash().isEmpty()) {
-      task = host.tasks().start("trash", this::run);
+    if (!task.isStarted() && !delta.after().topics().trash().isEmpty()) {
+      task.start(INTERVAL, this::runRound);
     }
   }
 
-  private void run() throws InterruptedException {
-    while (!stop.await(INTERVAL)) {
-      ClusterImage image = metadata.committed();
-      finishTransactions.run();
-      Duration retention = settings.effective(image).get(BrokerKeys.DELETED_TOPIC_RETENTION_MS);
-      if (!Trash.expired(image, retention, host.clock().wallMs()).isEmpty()) {
-        Outcome outcome = controller.send(AlterTrashRequest.builder().action(TrashChannel.EXPIRE));
-        if (!outcome.isDone()) {
-          LOG.info("Expired topics cannot be purged yet: {}", outcome.message());
-        }
+  private void runRound() throws InterruptedException {
+    ClusterImage image = metadata.committed();
+    finishTransactions.run();
+    Duration retention = settings.effective(image).get(BrokerKeys.DELETED_TOPIC_RETENTION_MS);
+    if (!Trash.expired(image, retention, host.clock().wallMs()).isEmpty()) {
+      Outcome outcome = controller.send(AlterTrashRequest.builder().action(TrashChannel.EXPIRE));
+      if (!outcome.isDone()) {
+        LOG.info("Expired topics cannot be purged yet: {}", outcome.message());
       }
-      for (LogDirectory directory : directories.online()) {
-        try {
-          if (!directory.state().hangs()) {
-            makeRoom(directory);
-          }
-        } catch (IOException e) {
-          LOG.warn("Cannot measure the deleted topics in {}: {}", directory.path(), e.toString());
+    }
+    for (LogDirectory directory : directories.online()) {
+      try {
+        if (!directory.state().hangs()) {
+          makeRoom(directory);
         }
+      } catch (IOException e) {
+        LOG.warn("Cannot measure the deleted topics in {}: {}", directory.path(), e.toString());
       }
     }
   }
@@ -137,10 +132,6 @@ public final class TrashUpkeep implements ImageListener, MetricSource, Closeable
 
   @Override
   public void close() throws IOException {
-    stop.give();
-    Tasks.Task running = task;
-    if (running != null) {
-      running.joinOnClose();
-    }
+    task.close();
   }
 }

@@ -2,8 +2,7 @@ package io.millrace.broker.replicas;
 
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Host;
-import io.millrace.host.StopSignal;
-import io.millrace.host.Tasks;
+import io.millrace.host.Periodic;
 import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
@@ -20,7 +19,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,9 +37,7 @@ public final class Replication implements Closeable {
   private final Partitions partitions;
   private final LeaderContext context;
   private final ReplicaFetchers fetchers;
-  private final Tasks tasks;
-  private final StopSignal stop;
-  private Tasks.@Nullable Task task;
+  private final Periodic review;
 
   /// Connections to other nodes.
   ///
@@ -60,8 +56,7 @@ public final class Replication implements Closeable {
       Partitions partitions,
       Channels ways) {
     Config config = settings.started();
-    this.tasks = host.tasks();
-    this.stop = new StopSignal(host.clock());
+    this.review = new Periodic(host, "isr-review");
     this.partitions = partitions;
     this.context =
         new LeaderContext(
@@ -112,24 +107,15 @@ public final class Replication implements Closeable {
   }
 
   public void start() {
-    task = tasks.start("isr-review", this::review);
-  }
-
-  private void review() throws InterruptedException {
     Duration half = context.maxLag().dividedBy(2);
     Duration period = half.compareTo(REVIEW) < 0 ? half : REVIEW;
-    while (!stop.await(period)) {
-      partitions.led().forEach(LedPartition::reviewReplicas);
-    }
+    review.start(period, () -> partitions.led().forEach(LedPartition::reviewReplicas));
   }
 
   @Override
   public void close() throws IOException {
-    stop.give();
+    review.stop();
     fetchers.close();
-    Tasks.Task running = task;
-    if (running != null) {
-      running.joinOnClose();
-    }
+    review.close();
   }
 }

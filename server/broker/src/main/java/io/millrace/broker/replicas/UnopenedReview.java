@@ -1,12 +1,10 @@
 package io.millrace.broker.replicas;
 
 import io.millrace.host.Host;
-import io.millrace.host.StopSignal;
-import io.millrace.host.Tasks;
+import io.millrace.host.Periodic;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /// Periodically retries the replicas whose logs could not be opened. Every metadata change retries
 /// them anyway, but a quiet cluster may have none for a long time.
@@ -15,36 +13,27 @@ public final class UnopenedReview implements Closeable {
 
   private final LocalPartitions partitions;
   private final Runnable announceAgain;
-  private final Tasks tasks;
-  private final StopSignal stop;
-  private Tasks.@Nullable Task task;
+  private final Periodic task;
 
   /// @param announceAgain calls the listeners with the newest image again
   public UnopenedReview(Host host, LocalPartitions partitions, Runnable announceAgain) {
     this.partitions = partitions;
     this.announceAgain = announceAgain;
-    this.tasks = host.tasks();
-    this.stop = new StopSignal(host.clock());
+    this.task = new Periodic(host, "unopened replicas");
   }
 
   public void start() {
-    task = tasks.start("unopened replicas", this::review);
+    task.start(INTERVAL, this::review);
   }
 
-  private void review() throws InterruptedException {
-    while (!stop.await(INTERVAL)) {
-      if (partitions.hasUnopened()) {
-        announceAgain.run();
-      }
+  private void review() {
+    if (partitions.hasUnopened()) {
+      announceAgain.run();
     }
   }
 
   @Override
   public void close() throws IOException {
-    stop.give();
-    Tasks.Task running = task;
-    if (running != null) {
-      running.joinOnClose();
-    }
+    task.close();
   }
 }

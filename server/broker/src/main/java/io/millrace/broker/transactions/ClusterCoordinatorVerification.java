@@ -113,6 +113,9 @@ public final class ClusterCoordinatorVerification implements CoordinatorVerifica
       if (!isElsewhere || attempt == MAX_ATTEMPTS || clock.isPast(deadline)) {
         return errors;
       }
+      // Not a warning: every write of a transaction gets here while its coordinator moves.
+      LOG.debug(
+          "Cannot reach the coordinator of {}: {}. Retrying", asked.transactionalId(), errors);
       clock.sleep(PAUSE);
     }
   }

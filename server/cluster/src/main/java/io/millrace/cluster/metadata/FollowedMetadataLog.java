@@ -1,6 +1,7 @@
 package io.millrace.cluster.metadata;
 
 import io.millrace.connection.NoResponseException;
+import io.millrace.host.Backoff;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
@@ -57,8 +58,8 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
   private static final Duration SHORT_PATIENCE = Duration.ofMillis(500);
 
   private static final int MAX_BYTES = 8 << 20;
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+  private static final Backoff.Pauses PAUSES =
+      new Backoff.Pauses(Duration.ofMillis(50), Duration.ofSeconds(1));
 
   /// The number of failures in a row between two warnings.
   private static final int FAILURES_PER_WARNING = 20;
@@ -121,12 +122,10 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
   @Override
   public void follow(Follower follower) throws IOException {
     try {
-      Duration pause = FIRST_PAUSE;
-      while (!tryCatchUp(follower)) {
-        if (stop.await(pause)) {
+      for (int attempt = 1; !tryCatchUp(follower); attempt++) {
+        if (stop.await(PAUSES.after(attempt))) {
           throw new IOException("closed before any controller responded");
         }
-        pause = twice(pause, LONGEST_PAUSE);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -159,14 +158,12 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
   }
 
   private void followOn(Follower follower) throws InterruptedException {
-    Duration pause = FIRST_PAUSE;
+    int pauses = 0;
     while (true) {
       if (followOnce(follower)) {
-        pause = FIRST_PAUSE;
-      } else if (stop.await(pause)) {
+        pauses = 0;
+      } else if (stop.await(PAUSES.after(++pauses))) {
         return;
-      } else {
-        pause = twice(pause, LONGEST_PAUSE);
       }
     }
   }
@@ -218,7 +215,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
       return Optional.of(response);
     } catch (IOException e) {
       if (e instanceof NoResponseException && !isUpToDate) {
-        patience = twice(patience, LONGEST_PATIENCE);
+        patience = new Backoff.Pauses(patience, LONGEST_PATIENCE).after(2);
       }
       fail(String.valueOf(e.getMessage()));
       return Optional.empty();
@@ -333,11 +330,6 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
     known.add(answering);
     controllers = List.copyOf(known);
     current = controllers.indexOf(answering);
-  }
-
-  private static Duration twice(Duration one, Duration longest) {
-    Duration twice = one.multipliedBy(2);
-    return twice.compareTo(longest) < 0 ? twice : longest;
   }
 
   @Override

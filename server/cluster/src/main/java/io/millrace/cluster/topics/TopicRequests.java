@@ -4,6 +4,7 @@ import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.cluster.peer.ControllerChannel;
 import io.millrace.cluster.peer.ControllerResponses;
 import io.millrace.cluster.peer.ControllerUnavailableException;
+import io.millrace.host.Backoff;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ApiKey;
@@ -14,9 +15,12 @@ import io.millrace.protocol.message.CreateTopicsResponse.CreatableTopicResult;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Asks the controller to create topics on behalf of this broker.
 public final class TopicRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicRequests.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -53,6 +57,12 @@ public final class TopicRequests {
     CreateTopicsRequest request =
         CreateTopicsRequest.builder().topics(topics).timeoutMs((int) TIMEOUT.toMillis()).build();
     short version = ApiKey.CREATE_TOPICS.highestStableVersion();
+    Backoff backoff =
+        new Backoff(
+            clock,
+            new Backoff.Log(LOG::debug, LOG::info, LOG::warn),
+            "create topics",
+            new Backoff.Pauses(PAUSE, PAUSE));
     while (true) {
       CreateTopicsResponse response =
           (CreateTopicsResponse) controller.send(ApiKey.CREATE_TOPICS, version, request, deadline);
@@ -62,7 +72,7 @@ public final class TopicRequests {
       if (clock.isPast(deadline)) {
         throw new ControllerUnavailableException("the controller keeps changing");
       }
-      clock.sleep(PAUSE);
+      clock.sleep(backoff.fail("the controller has changed"));
     }
   }
 

@@ -3,6 +3,7 @@ package io.millrace.coordinator.transaction;
 import io.millrace.coordinator.Command;
 import io.millrace.coordinator.Commands;
 import io.millrace.coordinator.CoordinatorException;
+import io.millrace.host.Backoff;
 import io.millrace.host.Clock;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
@@ -21,8 +22,8 @@ import org.slf4j.LoggerFactory;
 public final class MarkerDelivery implements TransactionFollowUps {
   private static final Logger LOG = LoggerFactory.getLogger(MarkerDelivery.class);
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+  private static final Backoff.Pauses PAUSES =
+      new Backoff.Pauses(Duration.ofMillis(20), Duration.ofSeconds(1));
 
   /// Far above a normal commit, so a timeout means failure.
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(30);
@@ -47,8 +48,7 @@ public final class MarkerDelivery implements TransactionFollowUps {
   public void finish(Commands<TransactionMachine> machine, Ending ending)
       throws InterruptedException {
     List<TopicPartition> left = ending.partitions();
-    Duration pause = FIRST_PAUSE;
-    while (true) {
+    for (int attempt = 1; ; attempt++) {
       List<TopicPartition> missing = left.isEmpty() ? left : write(left, ending);
       if (missing.isEmpty()
           && submitToMachine(machine, new TransactionCommand.Complete(ending))
@@ -56,8 +56,7 @@ public final class MarkerDelivery implements TransactionFollowUps {
         return;
       }
       left = missing;
-      clock.sleep(pause);
-      pause = longer(pause);
+      clock.sleep(PAUSES.after(attempt));
       if (submitToMachine(machine, new TransactionCommand.IsEnding(ending))
           == SubmitResult.NOT_ENDING) {
         return;
@@ -100,24 +99,26 @@ public final class MarkerDelivery implements TransactionFollowUps {
   @Override
   public void abort(Commands<TransactionMachine> machine, TimedOut timedOut)
       throws InterruptedException {
-    Duration pause = FIRST_PAUSE;
+    Backoff backoff =
+        new Backoff(
+            clock,
+            new Backoff.Log(LOG::debug, LOG::info, LOG::warn),
+            "abort the transaction of " + timedOut.transactionalId(),
+            PAUSES);
     while (true) {
       OptionalLong fresh = producerIds.next();
       if (fresh.isPresent()) {
         long id = fresh.getAsLong();
         if (submitToMachine(machine, new TransactionCommand.Abort(timedOut, id))
             != SubmitResult.LATER) {
+          backoff.succeed();
           return;
         }
       }
-      clock.sleep(pause);
-      pause = longer(pause);
+      clock.sleep(
+          backoff.fail(
+              fresh.isEmpty() ? "no producer id is available" : "its coordinator cannot write"));
     }
-  }
-
-  private static Duration longer(Duration pause) {
-    Duration twice = pause.multipliedBy(2);
-    return twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
   }
 
   private enum SubmitResult {

@@ -4,7 +4,7 @@ import io.millrace.cluster.Part;
 import io.millrace.config.PushSettings;
 import io.millrace.host.BrokenStateError;
 import io.millrace.host.Host;
-import io.millrace.host.StopSignal;
+import io.millrace.host.Periodic;
 import io.millrace.http.WebCall;
 import io.millrace.listeners.metrics.MetricSource;
 import java.io.IOException;
@@ -22,7 +22,7 @@ public final class MetricPusher implements Part {
   private final Map<String, String> resource;
   private final MetricSource metrics;
   private final long startMs;
-  private final StopSignal stopping;
+  private final Periodic task;
   private boolean hasFailed;
 
   /// @param nodeId identifies this node to the collector
@@ -34,29 +34,27 @@ public final class MetricPusher implements Part {
     resource.put("service.instance.id", Integer.toString(nodeId));
     this.metrics = metrics;
     this.startMs = host.clock().wallMs();
-    this.stopping = new StopSignal(host.clock());
+    this.task = new Periodic(host, "metrics to " + settings.collector().getHost());
   }
 
   @Override
   public void start() {
-    var _ = host.tasks().start("metrics to " + settings.collector().getHost(), this::run);
+    task.start(settings.interval(), this::runRound);
   }
 
-  private void run() throws InterruptedException {
-    while (!stopping.await(host.clock().deadlineIn(settings.interval()))) {
-      try {
-        push();
-        if (hasFailed) {
-          LOG.info("{} accepts metrics again", settings.collector());
-        }
-        hasFailed = false;
-      } catch (IOException e) {
-        note(String.valueOf(e.getMessage()));
-      } catch (BrokenStateError e) {
-        throw e;
-      } catch (RuntimeException | Error e) {
-        note(e.toString()); // a failed push must not stop the node
+  private void runRound() throws InterruptedException {
+    try {
+      push();
+      if (hasFailed) {
+        LOG.info("{} accepts metrics again", settings.collector());
       }
+      hasFailed = false;
+    } catch (IOException e) {
+      note(String.valueOf(e.getMessage()));
+    } catch (BrokenStateError e) {
+      throw e;
+    } catch (RuntimeException | Error e) {
+      note(e.toString()); // a failed push must not stop the node
     }
   }
 
@@ -84,6 +82,6 @@ public final class MetricPusher implements Part {
 
   @Override
   public void close() {
-    stopping.give();
+    task.stop();
   }
 }

@@ -2,6 +2,7 @@ package io.millrace.queue.partition;
 
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.StateRange;
+import io.millrace.host.Backoff;
 import io.millrace.queue.window.QueueCounters;
 import io.millrace.queue.window.QueuePolicy;
 import io.millrace.replication.LedPartition;
@@ -13,19 +14,23 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Moves the dead records of a share partition to its dead-letter topic. A record stays dead until
 /// that has succeeded, however long it takes. If a leader fails between writing a letter and
 /// storing that, the next one writes it again.
 final class DeadLetterWriter {
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+  private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
+  private static final Backoff.Pauses PAUSES =
+      new Backoff.Pauses(Duration.ofMillis(10), Duration.ofSeconds(5));
 
   private final SharePartitionKey key;
   private final LedPartition led;
   private final QueueServices services;
   private final Supplier<QueuePolicy> policy;
   private final Source source;
-  private final Retrying retrying;
+  private final Backoff backoff;
 
   /// The share partition.
   interface Source {
@@ -52,11 +57,12 @@ final class DeadLetterWriter {
     this.services = services;
     this.policy = policy;
     this.source = source;
-    this.retrying =
-        new Retrying(
+    this.backoff =
+        new Backoff(
             services.host().clock(),
+            new Backoff.Log(LOG::debug, LOG::info, LOG::warn),
             "write the dead letters of share group %s from %s".formatted(key.groupId(), led.name()),
-            MAX_PAUSE);
+            PAUSES);
   }
 
   /// Returns when no dead record is left.
@@ -69,9 +75,9 @@ final class DeadLetterWriter {
         problem = Objects.requireNonNullElse(e.getMessage(), e.toString());
       }
       if (problem == null) {
-        retrying.succeed();
+        backoff.succeed();
       } else {
-        services.host().clock().sleep(retrying.fail(problem));
+        services.host().clock().sleep(backoff.fail(problem));
       }
     }
   }
@@ -117,6 +123,6 @@ final class DeadLetterWriter {
 
   /// Why dead letters have been unwritable for some seconds; null if they are not.
   @Nullable String problem() {
-    return retrying.problem();
+    return backoff.problem();
   }
 }

@@ -6,6 +6,7 @@ import io.millrace.coordinator.share.StateEpochs;
 import io.millrace.coordinator.share.StateMarks;
 import io.millrace.coordinator.share.StateRange;
 import io.millrace.coordinator.share.StateResult;
+import io.millrace.host.Backoff;
 import io.millrace.host.Clock;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.queue.window.QueuePolicy;
@@ -27,13 +28,14 @@ final class StoredState {
   private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
   private static final Duration STORE_WAIT = Duration.ofSeconds(5);
   private static final String BY_DURATION = "by_duration:";
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+  private static final Backoff.Pauses PAUSES =
+      new Backoff.Pauses(Duration.ofMillis(10), Duration.ofSeconds(1));
 
   private final SharePartitionKey key;
   private final LedPartition led;
   private final QueueServices services;
   private final BooleanSupplier isWanted;
-  private final Retrying retrying;
+  private final Backoff backoff;
   private StateEpochs epochs = StateEpochs.NONE;
 
   /// The state cannot be used any more.
@@ -56,11 +58,12 @@ final class StoredState {
     this.led = led;
     this.services = services;
     this.isWanted = isWanted;
-    this.retrying =
-        new Retrying(
+    this.backoff =
+        new Backoff(
             services.host().clock(),
+            new Backoff.Log(LOG::debug, LOG::info, LOG::warn),
             "use the state of share group %s in %s".formatted(key.groupId(), led.name()),
-            MAX_PAUSE);
+            PAUSES);
   }
 
   /// Waits until the state exists, reads it, and gives it a start offset if it has none.
@@ -168,13 +171,13 @@ final class StoredState {
       StateResult result = attempt.run();
       switch (result.error()) {
         case NONE -> {
-          retrying.succeed();
+          backoff.succeed();
           return result;
         }
         case FENCED_LEADER_EPOCH -> throw new FencedException(true);
         // The second is the error for a deleted state.
         case FENCED_STATE_EPOCH, INVALID_REQUEST -> throw new FencedException(false);
-        default -> services.host().clock().sleep(retrying.fail(result.describeError()));
+        default -> services.host().clock().sleep(backoff.fail(result.describeError()));
       }
     }
     throw new FencedException(led.isClosed());
@@ -182,6 +185,6 @@ final class StoredState {
 
   /// Why the state has been unusable for some seconds; null if it is usable.
   @Nullable String problem() {
-    return retrying.problem();
+    return backoff.problem();
   }
 }

@@ -1,15 +1,13 @@
 package io.millrace.storage.directory;
 
 import io.millrace.host.Host;
-import io.millrace.host.StopSignal;
-import io.millrace.host.Tasks;
+import io.millrace.host.Periodic;
 import io.millrace.protocol.Uuid;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /// The task that monitors the log directories of a node ([DirectoryWatch]). It has its own thread,
 /// because all virtual threads may be stuck behind calls to a hanging disk.
@@ -19,8 +17,7 @@ public final class DiskMonitor implements Closeable {
   private final LongSupplier metadataOffset;
   private final ToLongFunction<Uuid> recordedStamps;
   private final Runnable onChange;
-  private final StopSignal stop;
-  private Tasks.@Nullable Task task;
+  private final Periodic task;
   private int blockedTasks;
 
   /// @param metadataOffset the new stamp of a directory that has changed; negative to leave the
@@ -39,39 +36,34 @@ public final class DiskMonitor implements Closeable {
     this.directories = directories.all();
     this.metadataOffset = metadataOffset;
     this.onChange = onChange;
-    this.stop = new StopSignal(host.clock());
+    this.task = new Periodic(host, "disk monitor");
   }
 
   public void start() {
-    task = host.tasks().startDedicated("disk monitor", this::run);
+    task.startDedicated(DirectoryWatch.TICK, this::tick);
   }
 
-  private void run() throws InterruptedException {
-    while (!stop.await(DirectoryWatch.TICK)) {
-      long offset = metadataOffset.getAsLong();
-      boolean hasChanged = false;
-      int blocked = 0;
-      for (LogDirectory directory : directories) {
-        hasChanged |=
-            directory.watch().tick(offset, recordedStamps.applyAsLong(directory.directoryId()));
-        blocked += directory.watch().blockedTasks();
-      }
-      if (blocked != blockedTasks) {
-        blockedTasks = blocked;
-        host.tasks().compensateForBlocked(blocked);
-      }
-      if (hasChanged) {
-        onChange.run();
-      }
+  private void tick() {
+    long offset = metadataOffset.getAsLong();
+    boolean hasChanged = false;
+    int blocked = 0;
+    for (LogDirectory directory : directories) {
+      hasChanged |=
+          directory.watch().tick(offset, recordedStamps.applyAsLong(directory.directoryId()));
+      blocked += directory.watch().blockedTasks();
+    }
+    if (blocked != blockedTasks) {
+      blockedTasks = blocked;
+      host.tasks().compensateForBlocked(blocked);
+    }
+    if (hasChanged) {
+      onChange.run();
     }
   }
 
   @Override
   public void close() throws IOException {
-    stop.give();
-    if (task != null) {
-      task.joinOnClose();
-    }
+    task.close();
     for (LogDirectory directory : directories) {
       directory.watch().close();
     }

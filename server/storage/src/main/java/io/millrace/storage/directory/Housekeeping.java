@@ -3,8 +3,7 @@ package io.millrace.storage.directory;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.DiskFullException;
-import io.millrace.host.StopSignal;
-import io.millrace.host.Tasks;
+import io.millrace.host.Periodic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.log.LogDirectoryOptions;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,8 +49,7 @@ final class Housekeeping {
   private final DeletedLogs deleted;
   private final Supplier<List<PartitionLog>> logs;
   private final Function<TopicPartition, Optional<PartitionLog>> byPartition;
-  private final StopSignal stop;
-  private Tasks.@Nullable Task task;
+  private final Periodic task;
 
   private Deadline checkpointDue;
   private Deadline kafkaCheckpointDue;
@@ -81,7 +78,7 @@ final class Housekeeping {
     this.deleted = deleted;
     this.logs = logs;
     this.byPartition = byPartition;
-    this.stop = new StopSignal(clock);
+    this.task = new Periodic(home.host(), "log-housekeeping");
     this.checkpointDue = clock.deadlineIn(options.checkpointInterval());
     this.kafkaCheckpointDue = clock.deadlineIn(KAFKA_CHECKPOINT_INTERVAL);
     this.retentionDue = clock.deadlineIn(options.retentionCheckInterval());
@@ -96,7 +93,7 @@ final class Housekeeping {
     if (hasOldLogs) {
       retentionDue = retentionDue.earlier(clock.deadlineIn(FIRST_RETENTION_CHECK));
     }
-    task = home.host().tasks().start("log-housekeeping", this::run);
+    task.start(TICK, this::runRound);
   }
 
   void suspendRetention() {
@@ -104,24 +101,19 @@ final class Housekeeping {
   }
 
   void stop() throws IOException {
-    stop.give();
-    if (task != null) {
-      task.joinOnClose();
-    }
+    task.close();
   }
 
-  private void run() throws InterruptedException {
-    while (!stop.await(TICK)) {
-      try {
-        tick();
-      } catch (DiskFullException e) {
-        LOG.debug("skipped for lack of space", e);
-      } catch (LogDirectoryFailedException e) {
-        return;
-      } catch (IOException e) {
-        home.failure().happen(e);
-        return;
-      }
+  private void runRound() {
+    try {
+      tick();
+    } catch (DiskFullException e) {
+      LOG.debug("skipped for lack of space", e);
+    } catch (LogDirectoryFailedException e) {
+      task.stop();
+    } catch (IOException e) {
+      home.failure().happen(e);
+      task.stop();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.storage.repair;
 
+import io.millrace.host.Backoff;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.health.DamageReports;
@@ -20,10 +21,8 @@ import org.slf4j.LoggerFactory;
 public final class LogRepairs {
   private static final Logger LOG = LoggerFactory.getLogger(LogRepairs.class);
 
-  /// The backoff after the first failed attempt. Each further failure doubles it.
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
-
-  private static final int MAX_DOUBLINGS = 8;
+  private static final Backoff.Pauses PAUSES =
+      new Backoff.Pauses(Duration.ofSeconds(2), Duration.ofSeconds(512));
 
   /// After this many failed attempts, another replica may take over.
   private static final int ATTEMPTS_BEFORE_HANDOVER = 3;
@@ -66,8 +65,7 @@ public final class LogRepairs {
           long lostFrom = segments.get(segments.indexOf(place.offset())).baseOffset();
           others.handOver(log.get(), lostFrom);
         }
-        Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(before, MAX_DOUBLINGS));
-        home.damages().addLater(place, pause);
+        home.damages().addLater(place, PAUSES.after(before + 1));
       }
       place = home.damages().take();
     }
