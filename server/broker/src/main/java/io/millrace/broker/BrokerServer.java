@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// [#start] and [#stop] are each called once, the latter only after the former has ended.
 public final class BrokerServer {
-  private static final Logger LOG = LoggerFactory.getLogger(BrokerServer.class);
+  
 
   private final Host host;
   private final SecureNet net;

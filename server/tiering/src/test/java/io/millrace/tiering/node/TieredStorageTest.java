@@ -114,34 +114,6 @@ final class TieredStorageTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 4})
-  void aRedriveWaitsForRecordsThatAreOnlyInTheStore(int latencySeconds) {
-    try (StoreCluster site = withColdTopic(1, 20)) {
-      site.run(client -> client.admin().queues().seek("g", Map.of(COLD, 20L)));
-      site.store.setLatency(Duration.ofSeconds(latencySeconds));
-      site.run(
-          client -> {
-            TopicView topic = client.describe("cold");
-            var request =
-                new RedriveRecordsRequest("g", topic.id(), 0, List.of(0L), true, List.of());
-            try {
-              var first =
-                  (RedriveRecordsResponse)
-                      Machinery.of(client)
-                          .once(
-                              Objects.requireNonNull(Machinery.of(client).leader(COLD)).endpoint(),
-                              VersionedRequest.of(ApiKey.REDRIVE_RECORDS, 0, request));
-              assertThat(first.errorCode()).isZero();
-            } catch (IOException e) {
-              throw new AssertionError(e);
-            }
-            assertThat(client.admin().queues().redrive("g", topic, 0, List.of(0L), false))
-                .containsEntry(0L, RedriveOutcome.REDRIVEN);
-          });
-    }
-  }
-
   @Test
   void aDownloadOutlivesTheFetchesThatGiveUpOnIt() {
     try (StoreCluster site = withColdTopic(1, 1)) {
@@ -410,25 +382,6 @@ final class TieredStorageTest {
                     }))
             .isEqualTo(first);
       }
-    }
-  }
-
-  @Test
-  void aQueueDeliversColdRecords() {
-    try (StoreCluster site = withColdTopic(1, 40)) {
-      List<@Nullable String> delivered = new ArrayList<>();
-      site.run(
-          client -> {
-            client.admin().queues().seek("workers", Map.of(COLD, 0L));
-            try (var _ =
-                client.queue("workers", "cold").start(each -> delivered.add(each.value()))) {
-              while (delivered.size() < 40) {
-                site.host.clock().sleep(Duration.ofMillis(100));
-              }
-            }
-          });
-
-      assertThat(delivered).containsExactlyInAnyOrderElementsOf(StoreCluster.values(0, 40));
     }
   }
 

@@ -130,7 +130,7 @@ final class AlterArchiveTest {
 
   @Test
   void theFirstIdOfTheArchiveStays() {
-    cluster.commit(2, ArchiveRecord.builder().id(new Uuid(6, 6)).savedMs(7).build());
+    cluster.refuse(ErrorCode.INVALID_UPDATE_VERSION, cluster.request(2, StateChange.saved(new Uuid(6, 6), 7)));
 
     assertThat(cluster.image().archive().state())
         .isEqualTo(ArchiveRecord.builder().id(ArchivingCluster.ARCHIVE).build());
