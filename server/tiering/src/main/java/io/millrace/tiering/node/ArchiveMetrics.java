@@ -7,19 +7,19 @@ import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.tiering.bucket.Traffic;
 import io.millrace.tiering.upload.Archiver;
-import io.millrace.tiering.upload.Site;
+import io.millrace.tiering.upload.UploadContext;
 import java.io.IOException;
 import java.util.Locale;
 
 /// The metrics of a broker that has an object store. None of them asks the store, so they go on
 /// while it is away.
-public record ArchiveMetrics(Site site, Archiver archiver, Traffic traffic)
+public record ArchiveMetrics(UploadContext context, Archiver archiver, Traffic traffic)
     implements MetricSource {
   private static final String PREFIX = "millrace_store_";
 
   @Override
   public void writeTo(Exposition page) throws IOException {
-    Archive archive = site.catalog().committed().archive();
+    Archive archive = context.catalog().committed().archive();
     page.gauge(PREFIX + "failing", "1 if the last round of uploads has failed.");
     page.sample(archiver.problem().isEmpty() ? 0 : 1);
     page.gauge(
@@ -35,7 +35,7 @@ public record ArchiveMetrics(Site site, Archiver archiver, Traffic traffic)
         "Extents of this broker's partitions that are missing or damaged in the store.");
     page.sample(archiver.losses().count());
     page.gauge(PREFIX + "cache_bytes", "Heap of downloaded records and indexes.");
-    page.sample(site.downloads().cachedBytes());
+    page.sample(context.downloads().cachedBytes());
     page.counter(PREFIX + "requests_total", "Requests to the store.");
     for (Traffic.Request request : Traffic.Request.values()) {
       Labels labels = Labels.of("request", request.name().toLowerCase(Locale.ROOT));
@@ -46,7 +46,7 @@ public record ArchiveMetrics(Site site, Archiver archiver, Traffic traffic)
     page.sample(traffic.bytes(Traffic.Request.PUT));
     page.counter(PREFIX + "downloaded_bytes_total", "Bytes that were read from the store.");
     page.sample(traffic.bytes(Traffic.Request.GET));
-    if (site.settings().hasBackup()) {
+    if (context.settings().hasBackup()) {
       long savedMs = archive.state().savedMs();
       page.gauge(
           "millrace_backup_age_seconds",
@@ -55,7 +55,7 @@ public record ArchiveMetrics(Site site, Archiver archiver, Traffic traffic)
           Labels.NONE,
           savedMs < 0
               ? Double.POSITIVE_INFINITY
-              : Math.max(0, site.host().clock().wallMs() - savedMs) / 1000.0);
+              : Math.max(0, context.host().clock().wallMs() - savedMs) / 1000.0);
     }
   }
 }

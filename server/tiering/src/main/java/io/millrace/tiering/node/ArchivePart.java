@@ -21,7 +21,7 @@ import io.millrace.replication.Replica;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.tiering.Catalog;
 import io.millrace.tiering.TieringSettings;
-import io.millrace.tiering.backup.Custodian;
+import io.millrace.tiering.backup.BackupMaintenance;
 import io.millrace.tiering.bucket.Buckets;
 import io.millrace.tiering.read.Downloads;
 import io.millrace.tiering.read.RemoteLogs;
@@ -29,7 +29,7 @@ import io.millrace.tiering.read.Seeding;
 import io.millrace.tiering.restore.Restore;
 import io.millrace.tiering.upload.Archiver;
 import io.millrace.tiering.upload.LocalRetention;
-import io.millrace.tiering.upload.Site;
+import io.millrace.tiering.upload.UploadContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,12 +44,12 @@ import org.slf4j.LoggerFactory;
 final class ArchivePart implements Part, ReplicaHook {
   private static final Logger LOG = LoggerFactory.getLogger(ArchivePart.class);
 
-  private final Site site;
+  private final UploadContext context;
   private final Buckets buckets;
   private final RemoteLogs remoteLogs;
   private final Seeding seeding;
   private final Archiver archiver;
-  private final Custodian custodian;
+  private final BackupMaintenance maintenance;
   private final List<Route<?>> routes;
   private final List<Tasks.Task> tasks = new ArrayList<>();
   private final AtomicBoolean isRetryAnnounced = new AtomicBoolean();
@@ -72,8 +72,8 @@ final class ArchivePart implements Part, ReplicaHook {
             () -> node.settings().effective(metadata.committed()),
             node.config().fetch().storeCacheBytes());
     buckets = new Buckets(host, settings.address(), () -> metadata.committed().archive());
-    site =
-        new Site(
+    context =
+        new UploadContext(
             host,
             node.id(),
             catalog,
@@ -81,18 +81,18 @@ final class ArchivePart implements Part, ReplicaHook {
             topic -> node.settings().topic(metadata.committed(), topic),
             broker.partitions(),
             new Downloads(host, buckets, settings));
-    remoteLogs = new RemoteLogs(catalog, site.downloads(), settings, site.topics());
+    remoteLogs = new RemoteLogs(catalog, context.downloads(), settings, context.topics());
     seeding =
         new Seeding(
             catalog,
-            site.downloads(),
+            context.downloads(),
             () -> {
               if (!isRetryAnnounced.getAndSet(true)) {
                 broker.announceAgain();
               }
             });
-    archiver = new Archiver(site, broker.transactions()::settledMs);
-    custodian = new Custodian(site.ownership(), settings);
+    archiver = new Archiver(context, broker.transactions()::settledMs);
+    maintenance = new BackupMaintenance(context.ownership(), settings);
     Restore restore =
         new Restore(
             host,
@@ -129,7 +129,7 @@ final class ArchivePart implements Part, ReplicaHook {
   }
 
   private List<String> problems() {
-    List<String> problems = new ArrayList<>(custodian.problems());
+    List<String> problems = new ArrayList<>(maintenance.problems());
     if (!archiver.problem().isEmpty()) {
       problems.add(archiver.problem());
     }
@@ -143,29 +143,29 @@ final class ArchivePart implements Part, ReplicaHook {
 
   @Override
   public List<MetricSource> metrics() {
-    return site.settings().address().isEmpty()
+    return context.settings().address().isEmpty()
         ? List.of()
-        : List.of(new ArchiveMetrics(site, archiver, buckets.traffic()));
+        : List.of(new ArchiveMetrics(context, archiver, buckets.traffic()));
   }
 
   @Override
   public void start() {
-    if (site.settings().address().isEmpty()) {
-      if (site.settings().broker().get().get(BrokerKeys.REMOTE_LOG_STORAGE_SYSTEM_ENABLE)) {
+    if (context.settings().address().isEmpty()) {
+      if (context.settings().broker().get().get(BrokerKeys.REMOTE_LOG_STORAGE_SYSTEM_ENABLE)) {
         LOG.warn(
             "Tiered topics stay on local disks: the nodes of a cluster need a store that they share. Set remote.storage.url");
       }
       return;
     }
-    LocalRetention retention = new LocalRetention(site, archiver::reliableEnd);
+    LocalRetention retention = new LocalRetention(context, archiver::reliableEnd);
     // Copying and checksums would hold a carrier thread that connections need.
-    tasks.add(site.host().tasks().startDedicated("archiver", () -> repeat(archiver::runRound)));
-    tasks.add(site.host().tasks().startDedicated("manifests", () -> repeat(custodian::save)));
-    tasks.add(site.host().tasks().startDedicated("sweeper", () -> repeat(custodian::sweep)));
+    tasks.add(context.host().tasks().startDedicated("archiver", () -> repeat(archiver::runRound)));
+    tasks.add(context.host().tasks().startDedicated("manifests", () -> repeat(maintenance::save)));
+    tasks.add(context.host().tasks().startDedicated("sweeper", () -> repeat(maintenance::sweep)));
     tasks.add(
-        site.host().tasks().startDedicated("store check", () -> repeat(archiver.losses()::check)));
+        context.host().tasks().startDedicated("store check", () -> repeat(archiver.losses()::check)));
     tasks.add(
-        site.host()
+        context.host()
             .tasks()
             .startDedicated(
                 "local retention",
@@ -173,14 +173,14 @@ final class ArchivePart implements Part, ReplicaHook {
                     repeat(
                         () -> {
                           retention.run();
-                          return site.host()
+                          return context.host()
                               .clock()
-                              .deadlineIn(site.settings().interval().dividedBy(2));
+                              .deadlineIn(context.settings().interval().dividedBy(2));
                         })));
   }
 
   private void repeat(Round round) throws InterruptedException {
-    Clock clock = site.host().clock();
+    Clock clock = context.host().clock();
     while (true) {
       clock.sleep(Duration.ofNanos(Math.max(1_000_000, round.run().remainingNanos(clock.nanos()))));
     }
@@ -189,7 +189,7 @@ final class ArchivePart implements Part, ReplicaHook {
   @Override
   public void close() throws IOException {
     tasks.forEach(Tasks.Task::cancel);
-    site.downloads().close();
+    context.downloads().close();
     for (Tasks.Task task : tasks) {
       task.joinOnClose();
     }

@@ -6,7 +6,7 @@ import io.millrace.replication.LedPartition;
 ///
 /// @param to where it ends, unless an append is full before
 /// @param bytes its expected size
-record Job(LedPartition led, Source source, long from, long to, long bytes) {
+record Job( Source source, long from, long to, long bytes) {
   /// Where the batches come from.
   enum Source {
     /// The log, after the end of the archive.

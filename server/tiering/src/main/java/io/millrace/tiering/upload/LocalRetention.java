@@ -16,14 +16,14 @@ import org.slf4j.LoggerFactory;
 /// catalog, so nothing leaves a disk before its upload is committed.
 ///
 /// @param reliableEnd see [Archiver#reliableEnd]
-public record LocalRetention(Site site, ToLongFunction<PartitionLog> reliableEnd) {
+public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog> reliableEnd) {
   private static final Logger LOG = LoggerFactory.getLogger(LocalRetention.class);
 
   /// Looks at all replicas once.
   public void run() {
     Map<String, TopicPolicy> policies = new HashMap<>();
-    List<HostedPartition> hosted = new ArrayList<>(site.partitions().led());
-    hosted.addAll(site.partitions().followed());
+    List<HostedPartition> hosted = new ArrayList<>(context.partitions().led());
+    hosted.addAll(context.partitions().followed());
     for (HostedPartition each : hosted) {
       RemoteLog remote = each.log().remote();
       try {
@@ -31,7 +31,7 @@ public record LocalRetention(Site site, ToLongFunction<PartitionLog> reliableEnd
           run(
               each.log(),
               remote,
-              policies.computeIfAbsent(each.name().topic(), name -> TopicPolicy.of(site, name)));
+              policies.computeIfAbsent(each.name().topic(), name -> TopicPolicy.of(context, name)));
         }
       } catch (IOException e) {
         LOG.warn("Cannot delete the uploaded segments of {}: {}", each.name(), e.getMessage());
@@ -50,7 +50,7 @@ public record LocalRetention(Site site, ToLongFunction<PartitionLog> reliableEnd
       long bound = Math.min(uploaded, reliableEnd.applyAsLong(log));
       log.reshaping()
           .deleteUploaded(
-              policy.localRetention(log.config().retention()), bound, site.clock().wallMs());
+              policy.localRetention(log.config().retention()), bound, context.clock().wallMs());
     }
   }
 }

@@ -20,20 +20,20 @@ import org.slf4j.LoggerFactory;
 
 /// Notes in the catalog that a log has lost records, before the backup follows the log and drops
 /// them too. See [OpenLoss].
-record LogLosses(Site site) {
+record LogLosses(UploadContext context) {
   private static final Logger LOG = LoggerFactory.getLogger(LogLosses.class);
 
   /// To be called before a change of a partition's bounds is committed.
-  void beforeChange(Claim claim, PartitionArchive before, PartitionArchiveRecord change)
+  void beforeChange(LedPartition led, TopicPolicy policy, PartitionArchive before, PartitionArchiveRecord change)
       throws IOException, InterruptedException {
-    if (before.isTiered() || !claim.policy().isBackedUp()) {
+    if (before.isTiered() || !policy.isBackedUp()) {
       return;
     }
-    PartitionLog log = claim.led().log();
+    PartitionLog log = led.log();
     List<OffsetRange> dropped = new ArrayList<>();
     PartitionArchive after = before.after(change);
     if (after.start() > before.start() && !before.extents().isEmpty()) {
-      for (OffsetRange lost : LostOffsets.read(site.host().disk(), log.path()).orElse(List.of())) {
+      for (OffsetRange lost : LostOffsets.read(context.host().disk(), log.path()).orElse(List.of())) {
         // The backup keeps the records of a hole until the start of the log passes over it.
         if (lost.to() == after.start() && lost.from() < before.end()) {
           dropped.add(new OffsetRange(Math.max(lost.from(), before.start()), lost.to()));
@@ -47,14 +47,14 @@ record LogLosses(Site site) {
             each ->
                 dropped.add(
                     new OffsetRange(Math.max(each.baseOffset(), before.start()), before.end())));
-    note(claim.led(), dropped);
+    note(led, dropped);
   }
 
   /// To be called before a compacted log replaces its extents.
-  void beforeReplacement(Job job) throws IOException, InterruptedException {
+  void beforeReplacement(LedPartition led, Job job) throws IOException, InterruptedException {
     note(
-        job.led(),
-        LossReport.of(job.led().log()).stream()
+        led,
+        LossReport.of(led.log()).stream()
             .flatMap(report -> report.missing().stream())
             .filter(each -> each.from() < job.to() && each.to() > job.from())
             .toList());
@@ -62,7 +62,7 @@ record LogLosses(Site site) {
 
   private void note(LedPartition led, List<OffsetRange> ranges)
       throws IOException, InterruptedException {
-    ArchiveRecord state = site.archive().state();
+    ArchiveRecord state = context.archive().state();
     List<ArchiveRecord.LogLoss> fresh = new ArrayList<>();
     for (OffsetRange range : ranges) {
       ArchiveRecord.LogLoss loss =
@@ -77,8 +77,8 @@ record LogLosses(Site site) {
         fresh.add(loss);
       }
     }
-    if (!fresh.isEmpty() && state.savedMs() >= 0 && site.ownership().isInForce()) {
-      site.catalog().commit(site.clock(), List.of(StateChange.lose(state.id(), fresh)), false);
+    if (!fresh.isEmpty() && state.savedMs() >= 0 && context.ownership().isInForce()) {
+      context.catalog().commit(context.clock(), List.of(StateChange.lose(state.id(), fresh)), false);
       fresh.forEach(each -> LOG.error("{}", new OpenLoss(led.name().topic(), each).describe()));
     }
   }
@@ -88,19 +88,19 @@ record LogLosses(Site site) {
   /// @param topics empty for all
   List<String> giveUp(Set<String> topics, boolean isDryRun)
       throws IOException, InterruptedException {
-    ClusterImage image = site.catalog().committed();
+    ClusterImage image = context.catalog().committed();
     List<OpenLoss> open =
         OpenLoss.in(image).stream()
             .filter(
                 each ->
-                    site.isFirstIn(image) && (topics.isEmpty() || topics.contains(each.topic())))
+                    context.isFirstIn(image) && (topics.isEmpty() || topics.contains(each.topic())))
             .toList();
     if (!open.isEmpty() && !isDryRun) {
       List<ArchiveRecord.LogLoss> givenUp =
           open.stream().map(each -> each.entry().toBuilder().isGivenUp(true).build()).toList();
-      site.catalog()
+      context.catalog()
           .commit(
-              site.clock(),
+              context.clock(),
               List.of(StateChange.lose(image.archive().state().id(), givenUp)),
               false);
     }

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Finds the extents of a broker's partitions that the store has lost: by listing the store from
-/// time to time, by reading a few, and from the downloads that have failed. [Upkeep] writes them
+/// time to time, by reading a few, and from the downloads that have failed. [RewritePlanner] writes them
 /// again if it can. An operator may have the rest skipped.
 public final class Losses {
   private static final Logger LOG = LoggerFactory.getLogger(Losses.class);
@@ -36,7 +36,7 @@ public final class Losses {
   private static final int SKIPS_PER_COMMIT = 1_000;
   private static final Duration LONGEST_PAUSE = Duration.ofHours(6);
 
-  private final Site site;
+  private final UploadContext context;
   private volatile Map<Extent, String> missing = Map.of();
   private volatile Deadline next;
   private volatile int count;
@@ -48,9 +48,9 @@ public final class Losses {
     }
   }
 
-  Losses(Site site) {
-    this.site = site;
-    this.next = site.clock().deadlineIn(site.settings().interval().multipliedBy(ROUNDS));
+  Losses(UploadContext context) {
+    this.context = context;
+    this.next = context.clock().deadlineIn(context.settings().interval().multipliedBy(ROUNDS));
   }
 
   /// The number of lost extents at the end of the last round.
@@ -64,7 +64,7 @@ public final class Losses {
   }
 
   private List<Own> ownPartitions() {
-    ClusterImage image = site.catalog().committed();
+    ClusterImage image = context.catalog().committed();
     List<Own> own = new ArrayList<>();
     for (Topic topic : image.topics().all()) {
       image
@@ -73,7 +73,7 @@ public final class Losses {
           .forEach(
               (index, archive) -> {
                 Partition partition = topic.partition(index);
-                if (partition != null && partition.leader() == site.brokerId()) {
+                if (partition != null && partition.leader() == context.brokerId()) {
                   own.add(new Own(topic, index, partition.leaderEpoch(), archive));
                 }
               });
@@ -87,26 +87,26 @@ public final class Losses {
 
   /// Lists the store if that is due, which may take minutes. Returns when to look again.
   public Deadline check() throws InterruptedException {
-    Duration interval = site.settings().interval();
+    Duration interval = context.settings().interval();
     try {
-      if (site.clock().isPast(next)) {
-        next = site.clock().deadlineIn(interval.multipliedBy(ROUNDS));
+      if (context.clock().isPast(next)) {
+        next = context.clock().deadlineIn(interval.multipliedBy(ROUNDS));
         int pages = findMissing();
         Duration pause = interval.multipliedBy((long) pages * (missing.isEmpty() ? ROUNDS : 1));
-        next = site.clock().deadlineIn(pause).earlier(site.clock().deadlineIn(LONGEST_PAUSE));
+        next = context.clock().deadlineIn(pause).earlier(context.clock().deadlineIn(LONGEST_PAUSE));
         readSome();
       }
       readFailuresAgain();
     } catch (IOException e) {
       LOG.info("The store is checked for lost objects later: {}", e.getMessage());
     }
-    return site.clock().deadlineIn(interval);
+    return context.clock().deadlineIn(interval);
   }
 
   /// Returns the number of pages. The catalog is read first, so all its objects were stored before
   /// the listing. An object that was swept meanwhile has left the catalog, so no extent reports it.
   private int findMissing() throws IOException, InterruptedException {
-    Inventory inventory = new Inventory(site.buckets());
+    Inventory inventory = new Inventory(context.buckets());
     Map<Extent, String> found = new HashMap<>();
     for (Extent each : ownExtents()) {
       if (!each.isSkipped()) {
@@ -121,17 +121,17 @@ public final class Losses {
   private void readSome() throws StoreFailure, InterruptedException {
     List<Extent> extents = ownExtents();
     if (!extents.isEmpty()) {
-      Extent extent = extents.get(site.host().entropy().nextInt(extents.size()));
-      var _ = problemOf(() -> site.downloads().reader().index(extent));
+      Extent extent = extents.get(context.host().entropy().nextInt(extents.size()));
+      var _ = problemOf(() -> context.downloads().reader().index(extent));
     }
   }
 
   /// An operator may have put an object back that no client asks for.
   private void readFailuresAgain() throws StoreFailure, InterruptedException {
-    ExtentReader reader = site.downloads().reader();
+    ExtentReader reader = context.downloads().reader();
     if (reader.hasFaults()) {
       for (Extent each :
-          site.archive()
+          context.archive()
               .allExtents()
               .filter(extent -> !extent.isSkipped() && reader.faultOf(extent).isPresent())
               .limit(READS_PER_CHECK)
@@ -160,7 +160,7 @@ public final class Losses {
   /// Why an extent cannot be read; empty if nothing of that is known.
   Optional<String> of(Extent extent) {
     return Optional.ofNullable(missing.get(extent))
-        .or(() -> site.downloads().reader().faultOf(extent));
+        .or(() -> context.downloads().reader().faultOf(extent));
   }
 
   /// The first offset of a partition, from `from` on, whose extent cannot be read.
@@ -174,7 +174,7 @@ public final class Losses {
   }
 
   boolean areKnown() {
-    return !missing.isEmpty() || site.downloads().reader().hasFaults();
+    return !missing.isEmpty() || context.downloads().reader().hasFaults();
   }
 
   /// Lets readers skip what is lost of this broker's partitions. Each extent is read once more
@@ -183,7 +183,7 @@ public final class Losses {
   /// @param topics empty for all
   public List<String> skip(Set<String> topics, boolean isDryRun)
       throws IOException, InterruptedException {
-    if (!site.ownership().isInForce()) {
+    if (!context.ownership().isInForce()) {
       throw new IOException("lost records can be skipped once all nodes are upgraded");
     }
     var _ = findMissing();
@@ -207,7 +207,7 @@ public final class Losses {
         commitSkip(own, lost.subList(i, Math.min(lost.size(), i + SKIPS_PER_COMMIT)));
       }
     }
-    lines.addAll(new LogLosses(site).giveUp(topics, isDryRun));
+    lines.addAll(new LogLosses(context).giveUp(topics, isDryRun));
     if (!isDryRun) {
       lines.forEach(
           line ->
@@ -217,7 +217,7 @@ public final class Losses {
   }
 
   private boolean readAll(Extent extent) throws IOException, InterruptedException {
-    site.downloads().reader().readAll(extent, _ -> {});
+    context.downloads().reader().readAll(extent, _ -> {});
     return true;
   }
 
@@ -230,7 +230,7 @@ public final class Losses {
             .leaderEpoch(own.leaderEpoch)
             .skipped(baseOffsets)
             .build();
-    site.catalog().commit(site.clock(), List.of(change), false);
+    context.catalog().commit(context.clock(), List.of(change), false);
   }
 
   /// Returns a line for the operator about the extents that cannot be read; empty if there are
@@ -260,7 +260,7 @@ public final class Losses {
     count = all;
     return all > 0
         ? line
-        : site.downloads()
+        : context.downloads()
             .reader()
             .refusal()
             .map(each -> "records in the store cannot be read: " + each.message())

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class Reports {
   private static final int CHANGES_PER_COMMIT = 5_000;
 
-  private final Site site;
+  private final UploadContext context;
 
   /// Follows the clock, so that metadata that were put back do not lead to the same names again.
   private long nextNumber;
@@ -23,9 +23,9 @@ final class Reports {
   /// Whether the last commit may still take effect.
   private boolean isInDoubt;
 
-  Reports(Site site) {
-    this.site = site;
-    this.nextNumber = site.clock().wallMs() * 1_000;
+  Reports(UploadContext context) {
+    this.context = context;
+    this.nextNumber = context.clock().wallMs() * 1_000;
   }
 
   /// Returns when the catalog shows all commits of this broker that will ever take effect. A plan
@@ -39,18 +39,18 @@ final class Reports {
 
   /// The next object, without its size.
   StoredObject newObject(int partBytes) {
-    ClusterImage image = site.catalog().committed();
+    ClusterImage image = context.catalog().committed();
     return StoredObject.builder()
         .archive(image.archive().state().id())
-        .writer(site.catalog().brokerEpoch())
+        .writer(context.catalog().brokerEpoch())
         .number(nextNumber++)
         .seenOffset(image.offset())
         .partBytes(partBytes)
-        .createdMs(site.clock().wallMs())
+        .createdMs(context.clock().wallMs())
         .build();
   }
 
-  /// Commits the extents of a wave, which have to go together.
+  /// Commits the extents of a batch, which have to go together.
   void commit(List<MetadataRecord> changes) throws IOException, InterruptedException {
     if (!changes.isEmpty()) {
       send(changes, _ -> {});
@@ -72,19 +72,19 @@ final class Reports {
   private void send(List<MetadataRecord> changes, Consumer<ArchiveWriterRecord.Builder> news)
       throws IOException, InterruptedException {
     ArchiveWriterRecord.Builder writer =
-        site
+        context
             .archive()
             .writers()
             .getOrDefault(
-                site.brokerId(), ArchiveWriterRecord.builder().brokerId(site.brokerId()).build())
+                context.brokerId(), ArchiveWriterRecord.builder().brokerId(context.brokerId()).build())
             .toBuilder()
-            .brokerEpoch(site.catalog().brokerEpoch())
+            .brokerEpoch(context.catalog().brokerEpoch())
             .nextNumber(++nextNumber);
     news.accept(writer);
     List<MetadataRecord> all = new ArrayList<>(changes);
     all.add(writer.build());
     isInDoubt = true;
-    site.catalog().commit(site.clock(), all, false);
+    context.catalog().commit(context.clock(), all, false);
     isInDoubt = false;
   }
 }

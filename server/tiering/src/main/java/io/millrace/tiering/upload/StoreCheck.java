@@ -26,7 +26,7 @@ final class StoreCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StoreCheck.class);
   private static final Duration BEGINNING = Duration.ofSeconds(5);
 
-  private final Site site;
+  private final UploadContext context;
   private final Losses losses;
 
   /// The id for the archive, if this broker begins it. Drawn with the first check.
@@ -36,9 +36,9 @@ final class StoreCheck {
   private boolean isPassed;
   private volatile boolean wasMissing;
 
-  StoreCheck(Site site, Losses losses) {
+  StoreCheck(UploadContext context, Losses losses) {
     this.losses = losses;
-    this.site = site;
+    this.context = context;
   }
 
   /// May be called by any task.
@@ -54,14 +54,14 @@ final class StoreCheck {
   /// Runs in every round, since a bucket can be emptied and a directory unmounted at any time.
 
   void ensure() throws IOException, InterruptedException {
-    Bucket bucket = site.buckets().own();
+    Bucket bucket = context.buckets().own();
     if (proposedId.isZero()) {
-      proposedId = Keys.newArchive(site.host().entropy());
+      proposedId = Keys.newArchive(context.host().entropy());
     }
     if (!isProbed) {
       bucket.probe("probes/" + proposedId);
     }
-    Uuid id = isPassed ? site.archive().state().id() : ensureBegun(bucket);
+    Uuid id = isPassed ? context.archive().state().id() : ensureBegun(bucket);
     if (!hasMarker(bucket, id)) {
       wasMissing = true;
       throw new IOException(
@@ -69,11 +69,11 @@ final class StoreCheck {
               .formatted(bucket.address(), Keys.marker(id)));
     }
     if (!isProbed) {
-      site.ownership().ensure();
+      context.ownership().ensure();
       LOG.info(
           "The store at {} works, and holds archive {}",
           bucket.address(),
-          site.archive().state().id());
+          context.archive().state().id());
     }
     isProbed = true;
     isPassed = true;
@@ -88,7 +88,7 @@ final class StoreCheck {
     if (exists(bucket, Keys.marker(id))) {
       return true;
     }
-    Archive archive = site.archive();
+    Archive archive = context.archive();
     Optional<StoredObject> oldest =
         archive
             .allExtents()
@@ -117,28 +117,28 @@ final class StoreCheck {
 
   /// One broker creates the marker, and only while the store has nothing that could be missed.
   private Uuid ensureBegun(Bucket bucket) throws IOException, InterruptedException {
-    Deadline deadline = site.clock().deadlineIn(BEGINNING);
+    Deadline deadline = context.clock().deadlineIn(BEGINNING);
     while (true) {
-      ClusterImage image = site.catalog().committed();
+      ClusterImage image = context.catalog().committed();
       Archive archive = image.archive();
-      int first = Site.firstBroker(image);
+      int first = UploadContext.firstBroker(image);
       Uuid id = archive.hasBegun() ? archive.state().id() : proposedId;
-      if (first == site.brokerId()
+      if (first == context.brokerId()
           && archive.allExtents().allMatch(each -> archive.isBorrowed(each.stored()))) {
         bucket.put(Keys.marker(id), Keys.markerText());
         if (!archive.hasBegun()) {
-          site.catalog().commit(site.clock(), List.of(StateChange.begin(id)), false);
+          context.catalog().commit(context.clock(), List.of(StateChange.begin(id)), false);
         }
-        return site.archive().state().id();
+        return context.archive().state().id();
       } else if (archive.hasBegun()) {
         return id;
-      } else if (site.clock().isPast(deadline)) {
+      } else if (context.clock().isPast(deadline)) {
         throw new IOException(
             "broker "
                 + first
                 + " has not begun the archive yet. Check its remote.storage.url and its log");
       }
-      site.clock().sleep(BEGINNING.dividedBy(50));
+      context.clock().sleep(BEGINNING.dividedBy(50));
     }
   }
 }

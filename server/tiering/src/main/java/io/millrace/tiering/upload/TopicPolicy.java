@@ -23,11 +23,11 @@ record TopicPolicy(Config config, boolean isBackedUp, boolean isTiered) {
   /// The number of extents at which those of a partition begin to grow.
   private static final int MANY_EXTENTS = 1_000;
 
-  static TopicPolicy of(Site site, String topic) {
-    Config config = site.topics().apply(topic);
+  static TopicPolicy of(UploadContext context, String topic) {
+    Config config = context.topics().apply(topic);
     return new TopicPolicy(
         config,
-        site.settings().backsUp(topic, config),
+        context.settings().backsUp(topic, config),
         config.get(TopicKeys.REMOTE_STORAGE_ENABLE) && !TopicNames.isInternal(topic));
   }
 

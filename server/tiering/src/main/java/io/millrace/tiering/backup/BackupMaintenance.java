@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /// The work that one broker does for the whole cluster: it stores the manifests, and runs the
 /// [Sweep]. That is the first broker whose uploads work. It does no harm if two believe to be it.
-public final class Custodian {
-  private static final Logger LOG = LoggerFactory.getLogger(Custodian.class);
+public final class BackupMaintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupMaintenance.class);
   private static final Duration LONGEST_SWEEP_PAUSE = Duration.ofHours(6);
 
   /// The rounds after which a manifest is stored although the restorable time stands still, and
@@ -59,7 +59,7 @@ public final class Custodian {
   private volatile String manifestProblem = "";
   private volatile String sweepProblem = "";
 
-  public Custodian(Ownership ownership, TieringSettings settings) {
+  public BackupMaintenance(Ownership ownership, TieringSettings settings) {
     this.ownership = ownership;
     this.clock = ownership.host().clock();
     this.brokerId = ownership.brokerId();

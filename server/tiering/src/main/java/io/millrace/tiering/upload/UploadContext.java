@@ -17,7 +17,7 @@ import java.util.function.Function;
 /// What the uploads of a broker work with.
 ///
 /// @param topics the effective settings of a topic, by name
-public record Site(
+public record UploadContext(
     Host host,
     int brokerId,
     Catalog catalog,
@@ -31,6 +31,11 @@ public record Site(
 
   Archive archive() {
     return catalog.committed().archive();
+  }
+
+  /// Returns a planner with the newest catalog.
+  UploadPlanner planner() {
+    return new UploadPlanner(archive(), settings.hasBackup(), ownership().isInForce());
   }
 
   public Ownership ownership() {

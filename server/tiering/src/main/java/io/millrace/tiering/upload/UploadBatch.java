@@ -1,4 +1,5 @@
 package io.millrace.tiering.upload;
+import io.millrace.replication.LedPartition;
 
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.MetadataRecord;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// object, so the number of requests follows the bytes and not the partitions.
 ///
 /// Used once, by one task.
-final class Wave implements AutoCloseable {
+final class UploadBatch implements AutoCloseable {
   private static final int READ_BYTES = 1 << 20;
   private static final long ALONE_BYTES = 4 << 20;
   private static final long FULL_BYTES = 256 << 20;
@@ -44,9 +45,9 @@ final class Wave implements AutoCloseable {
   private static final int MAX_EXTENT_BYTES = 3 << 29;
 
   private static final Duration INDEX_WAIT = Duration.ofMinutes(2);
-  private static final Logger LOG = LoggerFactory.getLogger(Wave.class);
+  private static final Logger LOG = LoggerFactory.getLogger(UploadBatch.class);
 
-  private final Site site;
+  private final UploadContext context;
   private final Reports reports;
   private final Parts parts;
   private final Window window;
@@ -64,10 +65,10 @@ final class Wave implements AutoCloseable {
       @Nullable ExtentIndex index,
       ObjectWriter object) {}
 
-  Wave(Site site, Reports reports, Pace pace, Window window) throws StoreFailure {
-    this.site = site;
+  UploadBatch(UploadContext context, Reports reports, Pace pace, Window window) throws StoreFailure {
+    this.context = context;
     this.reports = reports;
-    this.parts = new Parts(site.host(), site.buckets().own(), pace, window);
+    this.parts = new Parts(context.host(), context.buckets().own(), pace, window);
     this.window = window;
     this.commitBytes = Math.min(FULL_BYTES, window.commitBytes());
   }
@@ -76,16 +77,16 @@ final class Wave implements AutoCloseable {
     return bytes >= commitBytes || done.size() >= FULL_EXTENTS;
   }
 
-  /// Writes an extent. After any exception but a [StoreFailure], the wave can go on without it.
-  void add(Job job, PartitionArchive archive) throws IOException, InterruptedException {
+  /// Writes an extent. After any exception but a [StoreFailure], the batch can go on without it.
+  void add(LedPartition led, Job job, PartitionArchive archive) throws IOException, InterruptedException {
     if (job.source() == Job.Source.VERBATIM) {
-      addCopy(Claim.changeOf(job.led()), archive.extents().get(archive.indexOf(job.from())));
+      addCopy(Leadership.of(led).change(), archive.extents().get(archive.indexOf(job.from())));
       return;
     }
-    PartitionLog log = job.led().log();
+    PartitionLog log = led.log();
     long fullBytes = TopicPolicy.extentBytes(log.config(), archive);
     boolean isAlone = job.bytes() >= Math.min(ALONE_BYTES, fullBytes / 2);
-    Optional<ExtentIndex> before = indexBefore(job, archive);
+    Optional<ExtentIndex> before = indexBefore(led, job, archive);
     ObjectWriter object = isAlone ? newObject() : sharedObject();
     ExtentWriter writer = new ExtentWriter(object, job.from(), before);
     long end = job.to();
@@ -93,8 +94,7 @@ final class Wave implements AutoCloseable {
       copyExtents(job, archive, writer);
     } else {
       end =
-          copyLog(
-              job,
+          copyLog(log, job,
               job.source() == Job.Source.APPEND
                   ? Math.min(fullBytes, window.commitBytes())
                   : MAX_EXTENT_BYTES,
@@ -115,7 +115,7 @@ final class Wave implements AutoCloseable {
     if (job.source() == Job.Source.REPAIR) {
       requireSameTransactions(archive.extents().get(archive.indexOf(job.from())), written.extent());
     }
-    done.add(new Done(Claim.changeOf(job.led()), written.extent(), written.index(), object));
+    done.add(new Done(Leadership.of(led).change(), written.extent(), written.index(), object));
     bytes += writer.bytes();
     if (isAlone) {
       finished.put(object, object.finish());
@@ -155,7 +155,7 @@ final class Wave implements AutoCloseable {
   private ByteBuffer read(Extent extent, long position, int length)
       throws IOException, InterruptedException {
     try {
-      return site.buckets().read(extent.stored(), position, length);
+      return context.buckets().read(extent.stored(), position, length);
     } catch (IOException e) {
       if (e instanceof StoreFailure || !extent.isSkipped()) {
         throw e;
@@ -172,21 +172,21 @@ final class Wave implements AutoCloseable {
         : Optional.of(archive.extents().get(index)).filter(Extent::hasProducers);
   }
 
-  private Optional<ExtentIndex> indexBefore(Job job, PartitionArchive archive)
+  private Optional<ExtentIndex> indexBefore(LedPartition led, Job job, PartitionArchive archive)
       throws IOException, InterruptedException {
     Optional<Extent> extent = extentBefore(job, archive);
     try {
       return extent.isEmpty()
           ? Optional.empty()
           : Optional.of(
-              site.downloads()
+              context.downloads()
                   .await(
                       INDEX_WAIT,
                       // Only a job without local producers takes the stand-in for a lost index.
                       () ->
                           job.hasLocalProducers()
-                              ? site.downloads().index(extent.get())
-                              : new ArchivedLog(archive, site.downloads()).index(extent.get())));
+                              ? context.downloads().index(extent.get())
+                              : new ArchivedLog(archive, context.downloads()).index(extent.get())));
     } catch (StoreFailure e) {
       throw e;
     } catch (IOException e) {
@@ -196,9 +196,9 @@ final class Wave implements AutoCloseable {
       // One lost object must not end the uploads of its partition for good.
       LOG.error(
           "Uploads of {} go on with the producer state of its local log: {}",
-          job.led().name(),
+          led.name(),
           e.getMessage());
-      return job.led()
+      return led
           .log()
           .reshaping()
           .producersAt(job.from())
@@ -224,14 +224,12 @@ final class Wave implements AutoCloseable {
       throws IOException, InterruptedException {
     for (Extent each :
         archive.extents().subList(archive.indexOf(job.from()), archive.indexOf(job.to()))) {
-      site.downloads().reader().readAll(each, batches -> writer.add(batches, each.endOffset()));
+      context.downloads().reader().readAll(each, batches -> writer.add(batches, each.endOffset()));
     }
   }
 
   /// Returns the offset up to which the log is copied.
-  private long copyLog(Job job, long maxBytes, ExtentWriter writer)
-      throws IOException, InterruptedException {
-    PartitionLog log = job.led().log();
+  private long copyLog(PartitionLog log, Job job, long maxBytes, ExtentWriter writer) throws IOException, InterruptedException {
     while (writer.nextOffset() < job.to()) {
       if (writer.bytes() >= maxBytes) {
         return writer.nextOffset();
@@ -291,7 +289,7 @@ final class Wave implements AutoCloseable {
       Extent extent =
           each.extent.toBuilder().stored(Objects.requireNonNull(finished.get(each.object))).build();
       if (each.index != null) {
-        site.downloads().remember(extent, each.index);
+        context.downloads().remember(extent, each.index);
       }
       changes.add(each.change.extents(List.of(extent)).build());
     }
