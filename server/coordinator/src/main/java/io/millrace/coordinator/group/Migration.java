@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
@@ -7,7 +8,6 @@ import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.classic.ClassicGroup;
 import io.millrace.coordinator.group.classic.ClassicGroups;
 import io.millrace.coordinator.group.classic.ClassicMember;
-import io.millrace.coordinator.group.consumer.ConsumerDraft;
 import io.millrace.coordinator.group.consumer.ConsumerGroup;
 import io.millrace.coordinator.group.consumer.ConsumerMember;
 import io.millrace.coordinator.group.consumer.ConsumerRecords;
@@ -66,7 +66,7 @@ final class Migration implements ProtocolChanges {
   }
 
   @Override
-  public @Nullable Refusal addMembers(Group other, ConsumerDraft draft) {
+  public @Nullable Refusal addMembers(Group other, GroupDraft<ConsumerGroup> draft) {
     String why = addConsumers(other, draft);
     if (why == null) {
       return null;
@@ -79,7 +79,7 @@ final class Migration implements ProtocolChanges {
 
   /// Writes the members of a classic group as members of a consumer group. Returns the reason if
   /// that is not possible, else null.
-  private @Nullable String addConsumers(Group other, ConsumerDraft draft) {
+  private @Nullable String addConsumers(Group other, GroupDraft<ConsumerGroup> draft) {
     ClassicGroup group = classic.find(other.id());
     if (!settings.allowsMigration("upgrade")) {
       return "group.consumer.migration.policy does not allow it";
@@ -182,7 +182,7 @@ final class Migration implements ProtocolChanges {
   }
 
   @Override
-  public @Nullable ConsumerDraft toClassicGroup(
+  public @Nullable GroupDraft<ConsumerGroup> toClassicGroup(
       ConsumerGroup written, ConsumerGroup next, Now now) {
     int size = next.members().size();
     if (size == 0
@@ -201,7 +201,7 @@ final class Migration implements ProtocolChanges {
     ClassicGroup group =
         ClassicGroup.converted(
             written.id(), written.epoch(), EmbeddedProtocol.CONSUMERS, members, now.wallMs());
-    ConsumerDraft draft = new ConsumerDraft(written);
+    GroupDraft<ConsumerGroup> draft = new GroupDraft<>(written);
     draft.writeForeign(written.tombstones());
     draft.writeForeign(List.of(group.record()));
     if (!context.limit().fits(draft.records())) {

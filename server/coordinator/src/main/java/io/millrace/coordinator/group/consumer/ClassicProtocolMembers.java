@@ -1,4 +1,6 @@
 package io.millrace.coordinator.group.consumer;
+import io.millrace.coordinator.group.assignor.Assignment;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
@@ -42,7 +44,7 @@ public final class ClassicProtocolMembers {
   private final ConsumerSettings settings;
   private final ConsumerTimers timers;
   private final ConsumerRebalance rebalance;
-  private final TargetAssignments<ConsumerGroup> targets;
+  private final TargetAssignments<ConsumerGroup, Assignment> targets;
   private final ConsumerLeave leaving;
   private final ProtocolChanges changes;
 
@@ -51,7 +53,7 @@ public final class ClassicProtocolMembers {
       ConsumerSettings settings,
       ConsumerTimers timers,
       ConsumerRebalance rebalance,
-      TargetAssignments<ConsumerGroup> targets,
+      TargetAssignments<ConsumerGroup, Assignment> targets,
       ConsumerLeave leaving,
       ProtocolChanges changes) {
     this.context = context;
@@ -84,7 +86,7 @@ public final class ClassicProtocolMembers {
     if (subscription == null) {
       return refuseJoin(request.memberId(), ErrorCode.INVALID_REQUEST);
     }
-    ConsumerDraft draft = new ConsumerDraft(group);
+    GroupDraft<ConsumerGroup> draft = new GroupDraft<>(group);
     ConsumerMember before = group.member(memberId);
     if (known != null) {
       before = isNew ? ConsumerRebalance.replaceStatic(draft, known, memberId) : known;
@@ -94,7 +96,7 @@ public final class ClassicProtocolMembers {
     ConsumerMember updated = updated(before, request, caller, subscription);
     rebalance.update(draft, before, updated, caller, now);
     if (isNew && known != null && !known.usesClassicProtocol()) {
-      ConsumerDraft classic = changes.toClassicGroup(group, draft.group(), now);
+      GroupDraft<ConsumerGroup> classic = changes.toClassicGroup(group, draft.group(), now);
       if (classic != null) {
         return classic.decision(joined(request, memberId, group.epoch()));
       }

@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.consumer;
+import io.millrace.coordinator.group.membership.PartitionProtocol;
 
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.assignor.Assignment;
@@ -10,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// The assignors, records and timers of consumer groups, for [TargetAssignments].
 record ConsumerAssignments(
     GroupContext<ConsumerTimeout> context, ConsumerSettings settings, ConsumerTimers timers)
-    implements AssignmentProtocol<ConsumerGroup> {
+    implements PartitionProtocol<ConsumerGroup> {
   @Override
-  public Computation<ConsumerGroup> computation(ConsumerGroup group) {
+  public Computation<ConsumerGroup, Assignment> computation(ConsumerGroup group) {
     return new TargetComputation(group, settings.assignor(group), context.image());
   }
 
   @Override
-  public void start(Computation<ConsumerGroup> computation) {
+  public void start(Computation<ConsumerGroup, Assignment> computation) {
     context
         .computations()
         .start(() -> new ConsumerTimeout.Computed(computation, computation.run()));

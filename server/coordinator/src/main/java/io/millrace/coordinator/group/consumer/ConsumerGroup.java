@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.consumer;
+import io.millrace.coordinator.group.membership.EpochGroup;
 
 import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.StateRecord;
@@ -64,18 +65,20 @@ public record ConsumerGroup(
     long metadataHash,
     boolean hasPartitionMetadata,
     PSortedMap<String, ConsumerMember> members,
-    Target target,
+    Target<Assignment> target,
     PSortedMap<String, ConsumerGroupRegularExpressionValue> regexes,
     MemberIndex index)
-    implements Group, Membership {
+    implements Group, EpochGroup<ConsumerGroup, Assignment>, Membership {
+  private static final Target<Assignment> NO_TARGET = Target.none(0, Assignment.EMPTY);
+
 
   /// A group without records. The first member takes it to epoch 2, as in Kafka.
   static ConsumerGroup empty(String id) {
     return new ConsumerGroup(
-        id, 1, 0, false, TreePMap.empty(), Target.NONE, TreePMap.empty(), MemberIndex.EMPTY);
+        id, 1, 0, false, TreePMap.empty(), NO_TARGET, TreePMap.empty(), MemberIndex.EMPTY);
   }
 
-  /// Returns the group after applying a record; null if the record removes it.
+  @Override public
   @Nullable ConsumerGroup with(StateRecord record) {
     ApiMessage value = record.value();
     return switch ((CoordinatorKey) record.key()) {
@@ -183,29 +186,17 @@ public record ConsumerGroup(
   private ConsumerGroup withTargetEpoch(
       @Nullable ConsumerGroupTargetAssignmentMetadataValue value) {
     return value == null
-        ? with(Target.NONE)
-        : with(new Target(
-                value.assignmentEpoch(),
-                value.assignmentTimestamp(),
-                target.byMember(),
-                target.heapBytes()))
+        ? with(NO_TARGET)
+        : with(target.at(value.assignmentEpoch(), value.assignmentTimestamp()))
             .withEpochOf(value.assignmentEpoch());
   }
 
   private ConsumerGroup withTarget(
       String memberId, @Nullable ConsumerGroupTargetAssignmentMemberValue value) {
-    PSortedMap<String, Assignment> byMember =
-        value == null
-            ? target.byMember().minus(memberId)
-            : target.byMember().plus(memberId, ConsumerRecords.assignment(value));
-    long growth =
-        ConsumerSizes.of(byMember.get(memberId))
-            - ConsumerSizes.of(target.byMember().get(memberId));
-    return with(
-        new Target(target.epoch(), target.computedMs(), byMember, target.heapBytes() + growth));
-  }
+    return with(target.with(memberId, value == null ? null : ConsumerRecords.assignment(value), ConsumerSizes::of));
+}
 
-  private ConsumerGroup with(Target newTarget) {
+private ConsumerGroup with(Target<Assignment> newTarget) {
     return new ConsumerGroup(
         id, epoch, metadataHash, hasPartitionMetadata, members, newTarget, regexes, index);
   }

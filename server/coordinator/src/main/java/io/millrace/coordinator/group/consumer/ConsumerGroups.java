@@ -1,4 +1,6 @@
 package io.millrace.coordinator.group.consumer;
+import io.millrace.coordinator.group.assignor.Assignment;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Machine;
@@ -40,7 +42,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
   private final ProtocolChanges changes;
   private final ConsumerSettings settings;
   private final ConsumerTimers timers;
-  private final TargetAssignments<ConsumerGroup> targets;
+  private final TargetAssignments<ConsumerGroup, Assignment> targets;
   private final ConsumerRebalance rebalance;
   private final ConsumerLeave leaving;
   private final ClassicProtocolMembers classicMembers;
@@ -145,7 +147,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
       }
       case ConsumerTimeout.NextAssignment _ -> assign(group, now);
       case ConsumerTimeout.Computed computed -> {
-        ConsumerDraft draft = new ConsumerDraft(group);
+        GroupDraft<ConsumerGroup> draft = new GroupDraft<>(group);
         targets.take(draft, computed.computation(), computed.targets(), now);
         yield draft.decision();
       }
@@ -158,7 +160,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
     if (member == null) {
       return Decision.none();
     }
-    ConsumerDraft draft = leaving.remove(group, List.of(member), failure.cause(), now);
+    GroupDraft<ConsumerGroup> draft = leaving.remove(group, List.of(member), failure.cause(), now);
     draft.afterwards(
         () ->
             LOG.info(
@@ -168,7 +170,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
 
   /// Computes a target assignment that had to wait for the assignment interval.
   private Decision<Void> assign(ConsumerGroup group, Now now) {
-    ConsumerDraft draft = new ConsumerDraft(group);
+    GroupDraft<ConsumerGroup> draft = new GroupDraft<>(group);
     if (!group.isEmpty()) {
       targets.update(draft, now);
     }
@@ -189,7 +191,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
     boolean isJoining = request.memberEpoch() == ConsumerMember.JOIN_EPOCH;
     return switch (open(request.groupId(), isJoining)) {
       case Opened.Refused(Refusal refusal) -> ConsumerHeartbeat.refuse(refusal);
-      case Opened.Found(ConsumerDraft draft) ->
+      case Opened.Found(GroupDraft<ConsumerGroup> draft) ->
           request.memberEpoch() < 0
               ? leaving.leave(draft, request, now)
               : withinBudget(
@@ -205,7 +207,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
   /// Returns the decision, or an error if it would exceed the budget.
   private Decision<ConsumerGroupHeartbeatResponse> withinBudget(
       Decision<ConsumerGroupHeartbeatResponse> decision,
-      ConsumerDraft draft,
+      GroupDraft<ConsumerGroup> draft,
       ConsumerGroupHeartbeatRequest request,
       Now now) {
     if (decision.records().isEmpty()) {
@@ -230,7 +232,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
   /// The group of a request, or the reason why there is none.
   private sealed interface Opened {
     /// The group exists, or the request may create it.
-    record Found(ConsumerDraft draft) implements Opened {}
+    record Found(GroupDraft<ConsumerGroup> draft) implements Opened {}
 
     record Refused(Refusal refusal) implements Opened {}
   }
@@ -243,7 +245,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
     Group found = context.groups().find(groupId);
     ConsumerGroup group = find(groupId);
     if (group != null) {
-      return new Opened.Found(new ConsumerDraft(group));
+      return new Opened.Found(new GroupDraft<>(group));
     }
     if (!isJoining || (found != null && !changes.isClassic(found))) {
       String message =
@@ -252,7 +254,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
               : "Group " + groupId + " is not a consumer group.";
       return new Opened.Refused(new Refusal(ErrorCode.GROUP_ID_NOT_FOUND, message));
     }
-    ConsumerDraft draft = new ConsumerDraft(ConsumerGroup.empty(groupId));
+    GroupDraft<ConsumerGroup> draft = new GroupDraft<>(ConsumerGroup.empty(groupId));
     if (found != null) {
       draft.writeForeign(found.tombstones());
       Refusal refusal = found.isEmpty() ? null : changes.addMembers(found, draft);

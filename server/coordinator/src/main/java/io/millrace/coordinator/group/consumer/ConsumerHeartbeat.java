@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.consumer;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.BatchLimit;
 import io.millrace.coordinator.Decision;
@@ -32,7 +33,7 @@ final class ConsumerHeartbeat {
   private final ConsumerSettings settings;
   private final ConsumerTimers timers;
   private final ConsumerRebalance rebalance;
-  private final TargetAssignments<ConsumerGroup> targets;
+  private final TargetAssignments<ConsumerGroup, Assignment> targets;
   private final ConsumerGroupHeartbeatRequest request;
   private final Caller caller;
   private final Now now;
@@ -43,7 +44,7 @@ final class ConsumerHeartbeat {
       ConsumerSettings settings,
       ConsumerTimers timers,
       ConsumerRebalance rebalance,
-      TargetAssignments<ConsumerGroup> targets,
+      TargetAssignments<ConsumerGroup, Assignment> targets,
       ConsumerGroupHeartbeatRequest request,
       Caller caller,
       Now now) {
@@ -80,7 +81,7 @@ final class ConsumerHeartbeat {
             .build());
   }
 
-  Decision<ConsumerGroupHeartbeatResponse> decide(ConsumerDraft draft) {
+  Decision<ConsumerGroupHeartbeatResponse> decide(GroupDraft<ConsumerGroup> draft) {
     boolean isJoining = request.memberEpoch() == ConsumerMember.JOIN_EPOCH;
     String memberId = request.memberId().isEmpty() ? caller.freshId() : request.memberId();
     Refusal refusal = check(draft.group(), memberId, isJoining);
@@ -171,7 +172,7 @@ final class ConsumerHeartbeat {
     return problem == null ? null : new Refusal(ErrorCode.INVALID_REGULAR_EXPRESSION, problem);
   }
 
-  private ConsumerMember findOrAdd(ConsumerDraft draft, String memberId, boolean isJoining) {
+  private ConsumerMember findOrAdd(GroupDraft<ConsumerGroup> draft, String memberId, boolean isJoining) {
     String instanceId = request.instanceId();
     ConsumerMember known = instanceId == null ? null : draft.group().staticMember(instanceId);
     if (known != null) {
@@ -182,7 +183,7 @@ final class ConsumerHeartbeat {
   }
 
   private Decision<ConsumerGroupHeartbeatResponse> decide(
-      ConsumerDraft draft, ConsumerMember before) {
+      GroupDraft<ConsumerGroup> draft, ConsumerMember before) {
     ConsumerMember updated = before.with(metadata(before.metadata()));
     draft.cut();
     rebalance.update(draft, before, updated, caller, now);
@@ -190,7 +191,7 @@ final class ConsumerHeartbeat {
     if (tooLarge != null) {
       return refuse(tooLarge);
     }
-    @Nullable Integer tooMany = targets.update(draft, now).get(updated.id());
+    @Nullable Integer tooMany = targets.update(draft, now).tooLarge().get(updated.id());
     if (tooMany != null) {
       return refuse(tooLarge("The member would have " + tooMany + " partitions"));
     }
@@ -210,7 +211,7 @@ final class ConsumerHeartbeat {
 
   /// Rejects a subscription that does not fit into one record, with an explicit error: otherwise
   /// the member would retry forever.
-  private @Nullable Refusal checkSizes(ConsumerDraft draft) {
+  private @Nullable Refusal checkSizes(GroupDraft<ConsumerGroup> draft) {
     BatchLimit limit = context.limit();
     for (StateRecord record : draft.records()) {
       if (record.value() instanceof ConsumerGroupRegularExpressionValue regex

@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.consumer;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
@@ -26,7 +27,7 @@ final class ConsumerLeave {
   }
 
   Decision<ConsumerGroupHeartbeatResponse> leave(
-      ConsumerDraft draft, ConsumerGroupHeartbeatRequest request, Now now) {
+      GroupDraft<ConsumerGroup> draft, ConsumerGroupHeartbeatRequest request, Now now) {
     ConsumerGroup group = draft.group();
     String instanceId = request.instanceId();
     ConsumerMember member =
@@ -52,7 +53,7 @@ final class ConsumerLeave {
 
   /// Records that a static member has left and is expected back within its session timeout. It
   /// keeps its partitions.
-  private ConsumerDraft leaveTemporarily(ConsumerDraft draft, ConsumerMember member) {
+  private GroupDraft<ConsumerGroup> leaveTemporarily(GroupDraft<ConsumerGroup> draft, ConsumerMember member) {
     String groupId = draft.group().id();
     MemberAssignment left =
         new MemberAssignment(
@@ -68,14 +69,14 @@ final class ConsumerLeave {
 
   /// Removes members, so that the others get their partitions. If all others speak the classic
   /// protocol, the group may change to it.
-  ConsumerDraft remove(
+  GroupDraft<ConsumerGroup> remove(
       ConsumerGroup group, Collection<ConsumerMember> members, Cause cause, Now now) {
-    ConsumerDraft draft = new ConsumerDraft(group);
+    GroupDraft<ConsumerGroup> draft = new GroupDraft<>(group);
     if (members.isEmpty()) {
       return draft;
     }
     members.forEach(member -> draft.write(ConsumerRecords.noMember(group.id(), member.id())));
-    ConsumerDraft classic = changes.toClassicGroup(group, draft.group(), now);
+    GroupDraft<ConsumerGroup> classic = changes.toClassicGroup(group, draft.group(), now);
     if (classic != null) {
       return classic;
     }

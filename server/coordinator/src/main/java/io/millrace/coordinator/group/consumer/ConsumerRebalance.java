@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.consumer;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.assignor.Assignment;
@@ -23,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 /// the epoch of the group, a new epoch needs a target assignment, and each member is moved towards
 /// its target.
 ///
-/// All steps work on a [ConsumerDraft]. The fields are soft state that saves work.
+/// All steps work on a [GroupDraft]. The fields are soft state that saves work.
 final class ConsumerRebalance {
   private final GroupContext<ConsumerTimeout> context;
   private final ConsumerSettings settings;
   private final ConsumerTimers timers;
-  private final TargetAssignments<ConsumerGroup> targets;
+  private final TargetAssignments<ConsumerGroup, Assignment> targets;
   private final TopicRegexes regexes;
   private final SubscribedTopics topics = new SubscribedTopics();
 
@@ -39,7 +40,7 @@ final class ConsumerRebalance {
       GroupContext<ConsumerTimeout> context,
       ConsumerSettings settings,
       ConsumerTimers timers,
-      TargetAssignments<ConsumerGroup> targets) {
+      TargetAssignments<ConsumerGroup, Assignment> targets) {
     this.context = context;
     this.settings = settings;
     this.timers = timers;
@@ -70,7 +71,7 @@ final class ConsumerRebalance {
   /// Writes the changes of a member, and a new epoch of the group if the assignment depends on
   /// them.
   void update(
-      ConsumerDraft draft, ConsumerMember before, ConsumerMember updated, Caller caller, Now now) {
+      GroupDraft<ConsumerGroup> draft, ConsumerMember before, ConsumerMember updated, Caller caller, Now now) {
     String groupId = draft.group().id();
     ConsumerGroup group = draft.group();
     boolean isNew = group.member(updated.id()) == null;
@@ -89,7 +90,7 @@ final class ConsumerRebalance {
     updateEpoch(draft, topicsChanged || regexesChanged || assignorChanged ? cause : null);
   }
 
-  private Cause cause(ConsumerDraft draft, ConsumerMember joining) {
+  private Cause cause(GroupDraft<ConsumerGroup> draft, ConsumerMember joining) {
     Rebalances rebalances = context.groups().rebalances();
     String groupId = draft.group().id();
     if (!rebalances.hasLeft(groupId, joining.id())) {
@@ -100,7 +101,7 @@ final class ConsumerRebalance {
   }
 
   /// Replaces a static member that rejoins with a new member id, and keeps its partitions.
-  static ConsumerMember replaceStatic(ConsumerDraft draft, ConsumerMember old, String newId) {
+  static ConsumerMember replaceStatic(GroupDraft<ConsumerGroup> draft, ConsumerMember old, String newId) {
     String groupId = draft.group().id();
     Assignment target = draft.group().targetOf(old.id());
     MemberAssignment current = old.current().withEpochs(0, 0);
@@ -113,24 +114,14 @@ final class ConsumerRebalance {
 
   /// Remembers that a member is gone, and why.
   void note(ConsumerGroup group, ConsumerMember member, Cause cause, Now now) {
-    context
-        .groups()
-        .rebalances()
-        .note(
-            group.id(),
-            new Departure(
-                member.id(),
-                member.metadata().clientId(),
-                member.metadata().clientHost(),
-                cause,
-                now.wallMs()));
-  }
+    context.noteDeparture(group.id(), member.id(), member.metadata().clientId(), member.metadata().clientHost(), cause, now);
+}
 
-  /// Bumps the group epoch if `news` is set, if the group's topics have changed, or if members were
+/// Bumps the group epoch if `news` is set, if the group's topics have changed, or if members were
   /// waiting for a higher record size limit and it has been raised.
   ///
   /// @param news why the group needs a new assignment; null if only its topics may have changed
-  void updateEpoch(ConsumerDraft draft, @Nullable Cause news) {
+  void updateEpoch(GroupDraft<ConsumerGroup> draft, @Nullable Cause news) {
     ConsumerGroup group = draft.group();
     boolean isChanged = news != null || targets.mayHaveRoom(group.id());
     if (!isChanged && current.contains(group.id())) {
@@ -153,7 +144,7 @@ final class ConsumerRebalance {
   /// @param reported the partitions that the member reports as its own; null if it does not report
   ///   any
   ConsumerMember reconcile(
-      ConsumerDraft draft, ConsumerMember member, @Nullable Assignment reported) {
+      GroupDraft<ConsumerGroup> draft, ConsumerMember member, @Nullable Assignment reported) {
     String groupId = draft.group().id();
     ConsumerGroup group = draft.group();
     ClusterImage image = context.image();

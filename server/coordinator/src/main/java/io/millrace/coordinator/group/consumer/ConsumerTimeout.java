@@ -27,7 +27,7 @@ public sealed interface ConsumerTimeout {
   ///
   /// @param targets of the members that the group had when the computation began
   record Computed(
-      AssignmentProtocol.Computation<ConsumerGroup> computation,
+      AssignmentProtocol.Computation<ConsumerGroup, Assignment> computation,
       SortedMap<String, Assignment> targets)
       implements ConsumerTimeout {
     @Override

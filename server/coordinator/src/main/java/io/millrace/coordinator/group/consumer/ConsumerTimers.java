@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.consumer;
+import io.millrace.coordinator.group.membership.EpochTimers;
 
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Rebalances.Reason;
@@ -10,13 +11,12 @@ import java.util.TreeSet;
 /// JoinGroup and SyncGroup of members that speak the classic protocol.
 final class ConsumerTimers {
   private enum Kind {
-    SESSION,
-    REBALANCE,
     JOIN,
     SYNC
   }
 
   private final Timeouts<ConsumerTimeout> timeouts;
+private final EpochTimers<ConsumerTimeout> shared;
   private final ConsumerSettings settings;
 
   /// The members of the classic protocol that have been told to rejoin, by the names of their
@@ -25,6 +25,7 @@ final class ConsumerTimers {
 
   ConsumerTimers(Timeouts<ConsumerTimeout> timeouts, ConsumerSettings settings) {
     this.timeouts = timeouts;
+this.shared = new EpochTimers<>(timeouts, "consumer");
     this.settings = settings;
   }
 
@@ -33,8 +34,7 @@ final class ConsumerTimers {
     var classic = member.classic();
     int timeoutMs =
         classic == null ? settings.sessionTimeoutMs(groupId) : classic.sessionTimeoutMs();
-    set(
-        Kind.SESSION,
+    awaitSession(
         groupId,
         member,
         timeoutMs,
@@ -43,8 +43,7 @@ final class ConsumerTimers {
 
   /// Removes a member whose subscription is missing in the log, so that it rejoins.
   void expireNow(String groupId, ConsumerMember member) {
-    set(
-        Kind.SESSION,
+    awaitSession(
         groupId,
         member,
         0,
@@ -53,14 +52,13 @@ final class ConsumerTimers {
 
   /// Expects a member to revoke partitions within its rebalance timeout.
   void awaitRevocation(String groupId, ConsumerMember member) {
-    set(
-        name(Kind.REBALANCE, groupId, member.id()),
+    shared.awaitRevocation(groupId, member.id(),
         member.metadata().rebalanceTimeoutMs(),
         new ConsumerTimeout.Revocation(groupId, member.id(), member.epoch()));
   }
 
   void cancelRevocation(String groupId, String memberId) {
-    timeouts.cancel(name(Kind.REBALANCE, groupId, memberId));
+    shared.cancelRevocation(groupId, memberId);
   }
 
   /// Expects a member of the classic protocol to rejoin. The time counts from the first call.
@@ -99,35 +97,29 @@ final class ConsumerTimers {
 
   /// Cancels all timeouts of a member that is gone.
   void cancelAll(String groupId, String memberId) {
-    timeouts.cancel(name(Kind.SESSION, groupId, memberId));
-    cancelRevocation(groupId, memberId);
+    shared.cancelMember(groupId, memberId);
     cancelJoin(groupId, memberId);
     cancelSync(groupId, memberId);
   }
 
   /// Schedules the next target assignment.
   void awaitAssignment(String groupId, long delayMs) {
-    set(assignmentName(groupId), delayMs, new ConsumerTimeout.NextAssignment(groupId));
+    shared.awaitAssignment(groupId, delayMs, new ConsumerTimeout.NextAssignment(groupId));
   }
 
   void cancelAssignment(String groupId) {
-    timeouts.cancel(assignmentName(groupId));
+    shared.cancelAssignment(groupId);
   }
 
-  private static String assignmentName(String groupId) {
-    return "consumer-assign:" + groupId;
+  private void awaitSession(String groupId, ConsumerMember member, int timeoutMs, Reason failure) {
+    shared.awaitHeartbeat(groupId, member.id(), timeoutMs, new ConsumerTimeout.Member(groupId, member.id(), failure));
   }
 
   private void set(
       Kind kind, String groupId, ConsumerMember member, int timeoutMs, Reason failure) {
-    set(
-        name(kind, groupId, member.id()),
+    shared.set(name(kind, groupId, member.id()),
         timeoutMs,
         new ConsumerTimeout.Member(groupId, member.id(), failure));
-  }
-
-  private void set(String name, long timeoutMs, ConsumerTimeout timeout) {
-    timeouts.set(name, Duration.ofMillis(Math.max(0, timeoutMs)), timeout);
   }
 
   private static String name(Kind kind, String groupId, String memberId) {

@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.consumer;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.context.Group;
@@ -13,12 +14,12 @@ public interface ProtocolChanges {
 
   /// Adds the members of a classic group to the consumer group that replaces it. Returns the reason
   /// if that is not possible, else null.
-  @Nullable Refusal addMembers(Group other, ConsumerDraft draft);
+  @Nullable Refusal addMembers(Group other, GroupDraft<ConsumerGroup> draft);
 
   /// Replaces a consumer group by a classic group if all its members speak the classic protocol.
   /// Returns null if the group stays a consumer group.
   ///
   /// @param written the group as stored in the log
   /// @param next the group after the pending membership change
-  @Nullable ConsumerDraft toClassicGroup(ConsumerGroup written, ConsumerGroup next, Now now);
+  @Nullable GroupDraft<ConsumerGroup> toClassicGroup(ConsumerGroup written, ConsumerGroup next, Now now);
 }

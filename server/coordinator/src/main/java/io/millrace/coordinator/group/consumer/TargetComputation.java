@@ -21,7 +21,7 @@ import java.util.TreeSet;
 /// Computes the target assignment for one group epoch. It reads only immutable state, so any task
 /// may run it while the group keeps changing.
 record TargetComputation(ConsumerGroup group, Assignor assignor, ClusterImage image)
-    implements AssignmentProtocol.Computation<ConsumerGroup> {
+    implements AssignmentProtocol.Computation<ConsumerGroup, Assignment> {
   /// A member's subscription. Many members share the same one.
   private record Subscription(List<String> topics, String regex) {}
 

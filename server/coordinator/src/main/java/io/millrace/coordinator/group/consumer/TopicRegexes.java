@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.consumer;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -64,7 +65,7 @@ final class TopicRegexes {
   /// @param sees which topics the member is authorized to describe; the others are left out, as in
   ///   Kafka
   boolean resolve(
-      ConsumerDraft draft, String before, String after, Predicate<String> sees, long wallMs) {
+      GroupDraft<ConsumerGroup> draft, String before, String after, Predicate<String> sees, long wallMs) {
     if (!after.isEmpty() && !draft.group().regexes().containsKey(after)) {
       draft.cut();
       draft.write(ConsumerRecords.regex(draft.group().id(), after, resolve(after, sees, wallMs)));
@@ -74,7 +75,7 @@ final class TopicRegexes {
   }
 
   /// Removes an expression that no member uses any more.
-  void forget(ConsumerDraft draft, String regex) {
+  void forget(GroupDraft<ConsumerGroup> draft, String regex) {
     if (draft.group().regexes().containsKey(regex) && draft.group().subscribersOf(regex) == 0) {
       draft.write(ConsumerRecords.noRegex(draft.group().id(), regex));
     }
@@ -85,7 +86,7 @@ final class TopicRegexes {
   ///
   /// @param joining the expression of a member that may not be in the group yet
   private boolean refresh(
-      ConsumerDraft draft, String joining, Predicate<String> sees, long wallMs) {
+      GroupDraft<ConsumerGroup> draft, String joining, Predicate<String> sees, long wallMs) {
     if (draft.group().regexes().isEmpty() || !isDue(draft.group(), wallMs)) {
       return false;
     }

@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.context;
+import io.millrace.coordinator.Now;
 
 import io.millrace.coordinator.Answers;
 import io.millrace.coordinator.BatchLimit;
@@ -31,6 +32,11 @@ public record GroupContext<T>(
 
   public ClusterImage image() {
     return metadata.committed();
+  }
+
+  /// Remembers that a member is gone, and why.
+  public void noteDeparture(String groupId, String memberId, String clientId, String clientHost, Rebalances.Cause cause, Now now) {
+    groups.rebalances().note(groupId, new Rebalances.Departure(memberId, clientId, clientHost, cause, now.wallMs()));
   }
 
   /// How many bytes the keys and values of one decision may take.

@@ -6,9 +6,9 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// What [TargetAssignments] needs from one type of group: its assignor, its records and its timers.
-public interface AssignmentProtocol<G extends Membership> {
+public interface AssignmentProtocol<G, A> {
   /// Computes a target assignment. It reads only immutable state, so any task may run it.
-  interface Computation<G> {
+  interface Computation<G, A> {
     /// The group as it was when the computation was created.
     G group();
 
@@ -16,19 +16,25 @@ public interface AssignmentProtocol<G extends Membership> {
     boolean exceeds(long maxSteps);
 
     /// Returns the target of each member.
-    SortedMap<String, Assignment> run();
+    SortedMap<String, A> run();
   }
 
-  Computation<G> computation(G group);
+  /// Returns null if the group cannot have a new target now.
+  @Nullable Computation<G, A> computation(G group);
 
   /// Runs a computation on a task of its own. The result goes to [TargetAssignments#take].
-  void start(Computation<G> computation);
+  void start(Computation<G, A> computation);
 
-  /// Returns the id that a member of `before` has in `now`; null if it has left. A static member
-  /// may come back under another id.
-  @Nullable String currentId(G before, G now, String memberId);
+  /// Returns the targets of the members of `now`, from those that were computed for `before`. A
+  /// static member may have rejoined with a new id, which does not change the epoch.
+  SortedMap<String, A> ofPresentMembers(G before, G now, SortedMap<String, A> targets);
 
-  StateRecord targetRecord(String groupId, String memberId, Assignment target);
+  /// Returns the number of partitions in a target that is too large for a record; otherwise 0.
+  default int excessPartitions(String groupId, String memberId, A target, long limitBytes) {
+    return 0;
+  }
+
+  StateRecord targetRecord(String groupId, String memberId, A target);
 
   StateRecord targetEpochRecord(String groupId, int epoch, long wallMs);
 

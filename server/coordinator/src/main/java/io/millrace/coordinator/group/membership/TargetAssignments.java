@@ -1,4 +1,6 @@
 package io.millrace.coordinator.group.membership;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.assignor.Assignment;
@@ -16,26 +18,20 @@ import org.slf4j.LoggerFactory;
 /// The target of a small group is computed by the command that bumps the epoch. For a large group a
 /// task computes it, one per group at a time, and members keep using the last target until then
 /// (KIP-1263). The fields are soft state.
-public final class TargetAssignments<G extends Membership> {
+public final class TargetAssignments<G extends EpochGroup<G, A>, A> {
   private static final Logger LOG = LoggerFactory.getLogger(TargetAssignments.class);
 
-  /// The largest size of the epochs and lengths in the record of a member's partitions.
-  private static final int MEMBER_OVERHEAD = 160;
-
-  /// The largest size of a topic in that record: its id and the lengths of two lists.
-  private static final long TOPIC_OVERHEAD = 28;
-
   private final GroupContext<?> context;
-  private final AssignmentProtocol<G> protocol;
-  private final TreeMap<String, Running<G>> running = new TreeMap<>();
+  private final AssignmentProtocol<G, A> protocol;
+  private final TreeMap<String, Running<G, A>> running = new TreeMap<>();
 
   private final TreeMap<String, Overfull> overfull = new TreeMap<>();
 
   /// A computation in a task of its own.
   ///
   /// @param followsDropped whether it replaces one whose result was dropped
-  private record Running<G>(
-      AssignmentProtocol.Computation<G> computation, boolean followsDropped) {}
+  private record Running<G, A>(
+      AssignmentProtocol.Computation<G, A> computation, boolean followsDropped) {}
 
   /// Members whose target assignment is too large for a record.
   ///
@@ -43,7 +39,26 @@ public final class TargetAssignments<G extends Membership> {
   /// @param limitBytes the size limit of a record at that time
   private record Overfull(SortedMap<String, Integer> partitions, long limitBytes) {}
 
-  public TargetAssignments(GroupContext<?> context, AssignmentProtocol<G> protocol) {
+  /// Whether a group has the target of its epoch, or why not.
+  public enum Status {
+    UP_TO_DATE,
+    /// A streams group waits for more members.
+    INITIAL_DELAY,
+    ASSIGNMENT_INTERVAL,
+    COMPUTING,
+    /// The protocol has refused to compute it, as when it would exceed the budget.
+    REFUSED
+  }
+
+  /// @param tooLarge the members whose target is too large for a record, with the number of their
+  ///   partitions
+  public record Update(Status status, SortedMap<String, Integer> tooLarge) {
+    private Update(Status status) {
+      this(status, Collections.emptySortedMap());
+    }
+  }
+
+  public TargetAssignments(GroupContext<?> context, AssignmentProtocol<G, A> protocol) {
     this.context = context;
     this.protocol = protocol;
   }
@@ -65,37 +80,48 @@ public final class TargetAssignments<G extends Membership> {
   /// Computes a target assignment, inline or in a task, if the epoch of the group has none. If the
   /// last one was computed less than the assignment interval ago, a timeout does it later
   /// (KIP-1263).
+  public Update update(GroupDraft<G> draft, Now now) {
+    return update(draft, protocol::computation, now);
+  }
+
+  /// Like [#update(GroupDraft, Now)], for a command that knows more than the protocol does yet.
   ///
-  /// Returns the members whose target is too large for a record, with the number of their
-  /// partitions.
-  public SortedMap<String, Integer> update(GroupDraft<G> draft, Now now) {
+  /// @param source takes the place of [AssignmentProtocol#computation]
+  public Update update(GroupDraft<G> draft, Source<G, A> source, Now now) {
     G group = draft.group();
     if (group.target().epoch() >= group.epoch()) {
       Overfull refused = overfull.get(group.id());
-      return refused == null ? Collections.emptySortedMap() : refused.partitions();
+      return refused == null ? new Update(Status.UP_TO_DATE) : new Update(Status.UP_TO_DATE, refused.partitions());
     }
-    return running.containsKey(group.id())
-        ? Collections.emptySortedMap()
-        : compute(draft, false, now);
+    return running.containsKey(group.id()) ? new Update(Status.COMPUTING) : compute(draft, source, false, now);
   }
 
-  private SortedMap<String, Integer> compute(GroupDraft<G> draft, boolean followsDropped, Now now) {
+  /// Creates the computation for a group.
+  @FunctionalInterface
+  public interface Source<G, A> {
+    AssignmentProtocol.@Nullable Computation<G, A> computation(G group);
+  }
+
+  private Update compute(GroupDraft<G> draft, Source<G, A> source, boolean followsDropped, Now now) {
     G group = draft.group();
     long delayMs = delayMs(group, now);
     if (delayMs > 0) {
       draft.afterwards(() -> protocol.schedule(group.id(), delayMs));
-      return Collections.emptySortedMap();
+      return new Update(Status.ASSIGNMENT_INTERVAL);
     }
-    AssignmentProtocol.Computation<G> computation = protocol.computation(group);
+    AssignmentProtocol.Computation<G, A> computation = source.computation(group);
+    if (computation == null) {
+      return new Update(Status.REFUSED);
+    }
     // Without any target a new member would get epoch 0, which means "joining".
     if (group.target().epoch() > 0 && computation.exceeds(context.settings().maxCommandSteps())) {
       draft.afterwards(() -> start(new Running<>(computation, followsDropped)));
-      return Collections.emptySortedMap();
+      return new Update(Status.COMPUTING);
     }
-    return write(draft, group.epoch(), computation.run(), now);
+    return new Update(Status.UP_TO_DATE, write(draft, group.epoch(), computation.run(), now));
   }
 
-  private void start(Running<G> next) {
+  private void start(Running<G, A> next) {
     running.put(next.computation().group().id(), next);
     protocol.start(next.computation());
   }
@@ -103,17 +129,17 @@ public final class TargetAssignments<G extends Membership> {
   /// Handles a target assignment that a task has computed.
   ///
   /// If the group has a newer epoch by now, the result is dropped and the task restarts for the
-  /// latest epoch. The second stale result in a row is accepted anyway: otherwise a group with
-  /// constant member churn would never get a new target.
-  @SuppressWarnings("ReferenceEquality")
-  public // a group may be removed, and another have its id and epoch
-  void take(
+  /// latest epoch. Using it would move partitions or tasks twice, and the assignment interval would
+  /// delay the right target. The second stale result in a row is accepted anyway: otherwise a group
+  /// with constant member churn would never get a new target.
+  @SuppressWarnings("ReferenceEquality") // a new group may have the id and epoch of a removed one
+  public void take(
       GroupDraft<G> draft,
-      AssignmentProtocol.Computation<G> computation,
-      SortedMap<String, Assignment> targets,
+      AssignmentProtocol.Computation<G, A> computation,
+      SortedMap<String, A> targets,
       Now now) {
     G group = draft.group();
-    Running<G> done = running.get(group.id());
+    Running<G, A> done = running.get(group.id());
     if (done == null || done.computation() != computation) {
       return;
     }
@@ -123,26 +149,11 @@ public final class TargetAssignments<G extends Membership> {
     boolean isTaken =
         epoch > group.target().epoch() && (epoch == group.epoch() || done.followsDropped());
     if (isTaken) {
-      write(draft, epoch, ofPresentMembers(computation.group(), group, targets), now);
+      write(draft, epoch, protocol.ofPresentMembers(computation.group(), group, targets), now);
     }
     if (draft.group().target().epoch() < group.epoch()) {
-      compute(draft, !isTaken, now);
+      compute(draft, protocol::computation, !isTaken, now);
     }
-  }
-
-  /// Returns the targets of the remaining members. A static member may have rejoined with a new id,
-  /// which does not change the epoch.
-  private SortedMap<String, Assignment> ofPresentMembers(
-      G before, G now, SortedMap<String, Assignment> targets) {
-    TreeMap<String, Assignment> present = new TreeMap<>();
-    targets.forEach(
-        (memberId, target) -> {
-          String id = protocol.currentId(before, now, memberId);
-          if (id != null) {
-            present.put(id, target);
-          }
-        });
-    return present;
   }
 
   /// Writes a target assignment for an epoch of the group. Members whose target is too large for a
@@ -151,17 +162,18 @@ public final class TargetAssignments<G extends Membership> {
   /// The target of each member may be in a batch of its own, as the epoch comes last. If the log
   /// loses the epoch, the group still needs a target assignment for it.
   private SortedMap<String, Integer> write(
-      GroupDraft<G> draft, int epoch, SortedMap<String, Assignment> targets, Now now) {
+      GroupDraft<G> draft, int epoch, SortedMap<String, A> targets, Now now) {
     G group = draft.group();
     long limitBytes = context.maxRecordBytes();
     TreeMap<String, Integer> tooLarge = new TreeMap<>();
     draft.cut();
     for (var entry : targets.entrySet()) {
       String member = entry.getKey();
-      Assignment target = entry.getValue();
-      if (!target.isEmpty() && sizeOf(group.id(), member, target) > limitBytes) {
-        tooLarge.put(member, target.size());
-        target = Assignment.EMPTY;
+      A target = entry.getValue();
+      int excess = protocol.excessPartitions(group.id(), member, target, limitBytes);
+      if (excess > 0) {
+        tooLarge.put(member, excess);
+        target = group.target().empty();
       }
       if (!Objects.equals(target, group.target().byMember().get(member))) {
         draft.write(protocol.targetRecord(group.id(), member, target));
@@ -172,17 +184,6 @@ public final class TargetAssignments<G extends Membership> {
     draft.cut();
     draft.afterwards(() -> setOverfull(group.id(), new Overfull(tooLarge, limitBytes)));
     return tooLarge;
-  }
-
-  /// The largest size of the record of a member's partitions, with the epoch in which it got each
-  /// of them.
-  private static long sizeOf(String groupId, String memberId, Assignment assignment) {
-    return RecordSizes.OVERHEAD
-        + MEMBER_OVERHEAD
-        + RecordSizes.ofText(groupId)
-        + RecordSizes.ofText(memberId)
-        + assignment.topicCount() * TOPIC_OVERHEAD
-        + assignment.size() * 2L * Integer.BYTES;
   }
 
   private void setOverfull(String groupId, Overfull members) {

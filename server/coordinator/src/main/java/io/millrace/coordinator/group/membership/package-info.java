@@ -1,5 +1,5 @@
 /// Group epochs, target assignments and reconciliation (KIP-848), for every type of group whose
-/// partitions the coordinator assigns.
+/// partitions or tasks the coordinator assigns.
 @NullMarked
 package io.millrace.coordinator.group.membership;
 

@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.share;
+import io.millrace.coordinator.group.membership.EpochGroup;
 
 import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.StateRecord;
@@ -38,17 +39,18 @@ public record ShareGroup(
     long metadataHash,
     PSortedMap<String, ShareMember> members,
     long memberBytes,
-    Target target,
+    Target<Assignment> target,
     StatefulTopics topics)
-    implements Group, Membership {
+    implements Group, EpochGroup<ShareGroup, Assignment> {
+  private static final Target<Assignment> NO_TARGET = Target.none(0, Assignment.EMPTY);
   private static final int GROUP_BYTES = 400;
 
   /// A group without records. The first member takes it to epoch 2, as in Kafka.
   static ShareGroup empty(String id) {
-    return new ShareGroup(id, 1, 0, TreePMap.empty(), 0, Target.NONE, StatefulTopics.NONE);
+    return new ShareGroup(id, 1, 0, TreePMap.empty(), 0, NO_TARGET, StatefulTopics.NONE);
   }
 
-  /// Returns the group after applying a record; null if the record removes it.
+  @Override public
   @Nullable ShareGroup with(StateRecord record) {
     ApiMessage key = record.key();
     ApiMessage value = record.value();
@@ -77,12 +79,8 @@ public record ShareGroup(
     } else if (key instanceof ShareGroupTargetAssignmentMetadataKey) {
       return with(
           value instanceof ShareGroupTargetAssignmentMetadataValue computed
-              ? new Target(
-                  computed.assignmentEpoch(),
-                  computed.assignmentTimestamp(),
-                  target.byMember(),
-                  target.heapBytes())
-              : Target.NONE);
+              ? target.at(computed.assignmentEpoch(), computed.assignmentTimestamp())
+              : NO_TARGET);
     }
     StatefulTopics stateful =
         value instanceof ShareGroupStatePartitionMetadataValue listed
@@ -109,19 +107,11 @@ public record ShareGroup(
   }
 
   private ShareGroup withTarget(String memberId, @Nullable Assignment partitions) {
-    PSortedMap<String, Assignment> before = target.byMember();
-    long growth =
-        ShareMember.heapBytesOf(partitions) - ShareMember.heapBytesOf(before.get(memberId));
-    return with(
-        new Target(
-            target.epoch(),
-            target.computedMs(),
-            partitions == null ? before.minus(memberId) : before.plus(memberId, partitions),
-            target.heapBytes() + growth));
-  }
+    return with(target.with(memberId, partitions, ShareMember::heapBytesOf));
+}
 
-  /// Raises the epoch of a group whose own record was lost, so that the next epoch is new to all.
-  private ShareGroup with(Target next) {
+/// Raises the epoch of a group whose own record was lost, so that the next epoch is new to all.
+  private ShareGroup with(Target<Assignment> next) {
     return new ShareGroup(
         id, Math.max(epoch, next.epoch()), metadataHash, members, memberBytes, next, topics);
   }
@@ -131,11 +121,6 @@ public record ShareGroup(
     TreeSet<String> names = new TreeSet<>();
     members.values().forEach(member -> names.addAll(member.topics()));
     return names;
-  }
-
-  @Override
-  public boolean isOwnedByAnother(String memberId, Uuid topic, int partition) {
-    return false;
   }
 
   @Override

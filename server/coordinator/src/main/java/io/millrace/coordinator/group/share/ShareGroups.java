@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.share;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Machine;
@@ -79,7 +80,7 @@ public final class ShareGroups implements GroupPart<ShareTimeout> {
     if (group == null) {
       return Decision.none();
     }
-    ShareDraft draft = new ShareDraft(group);
+    GroupDraft<ShareGroup> draft = new GroupDraft<>(group);
     switch (timeout) {
       case ShareTimeout.Session(_, String memberId) -> {
         if (group.members().containsKey(memberId)) {

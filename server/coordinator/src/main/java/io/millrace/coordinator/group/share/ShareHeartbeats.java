@@ -1,4 +1,6 @@
 package io.millrace.coordinator.group.share;
+import io.millrace.coordinator.group.assignor.Assignment;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
@@ -64,7 +66,7 @@ final class ShareHeartbeats {
       return remove(group, request.memberId(), Rebalances.Cause.LEFT, now)
           .decision(new ShareAnswer<>(left, null));
     }
-    return stay(new ShareDraft(group), request, caller, now);
+    return stay(new GroupDraft<>(group), request, caller, now);
   }
 
   private static @Nullable String whyInvalid(ShareGroupHeartbeatRequest request) {
@@ -107,7 +109,7 @@ final class ShareHeartbeats {
   }
 
   private Decision<ShareAnswer<ShareGroupHeartbeatResponse>> stay(
-      ShareDraft draft, ShareGroupHeartbeatRequest request, Caller caller, Now now) {
+      GroupDraft<ShareGroup> draft, ShareGroupHeartbeatRequest request, Caller caller, Now now) {
     String groupId = request.groupId();
     boolean isNew = !draft.group().members().containsKey(request.memberId());
     ShareMember before = draft.group().memberOrNew(request.memberId());
@@ -122,7 +124,7 @@ final class ShareHeartbeats {
     if (tooLarge != null) {
       return refuse(tooLarge);
     }
-    @Nullable Integer tooMany = rebalance.targets().update(draft, now).get(before.id());
+    @Nullable Integer tooMany = rebalance.targets().update(draft, now).tooLarge().get(before.id());
     if (tooMany != null) {
       return refuse(states.tooLarge("The member would have " + tooMany + " partitions"));
     }
@@ -155,8 +157,8 @@ final class ShareHeartbeats {
   }
 
   /// Gives a member its target at once, because it need not wait for others to give up partitions.
-  private static ShareMember reconcile(ShareDraft draft, ShareMember member) {
-    Target target = draft.group().target();
+  private static ShareMember reconcile(GroupDraft<ShareGroup> draft, ShareMember member) {
+    Target<Assignment> target = draft.group().target();
     if (member.epoch() == target.epoch()) {
       return member;
     }
@@ -191,22 +193,16 @@ final class ShareHeartbeats {
   }
 
   /// Removes a member. Its locks end with its share sessions, not with its membership.
-  ShareDraft remove(ShareGroup group, String memberId, Rebalances.Cause cause, Now now) {
+  GroupDraft<ShareGroup> remove(ShareGroup group, String memberId, Rebalances.Cause cause, Now now) {
     ShareGroupMemberMetadataValue member = group.memberOrNew(memberId).metadata();
-    ShareDraft draft = new ShareDraft(group);
+    GroupDraft<ShareGroup> draft = new GroupDraft<>(group);
     ShareRecords.noMember(group.id(), memberId).forEach(draft::write);
     rebalance.updateEpoch(draft, cause);
     rebalance.targets().update(draft, now);
     draft.afterwards(
         () -> {
-          context.timeouts().cancel(sessionName(group.id(), memberId));
-          context
-              .groups()
-              .rebalances()
-              .note(
-                  group.id(),
-                  new Rebalances.Departure(
-                      memberId, member.clientId(), member.clientHost(), cause, now.wallMs()));
+          rebalance.timers().cancelMember(group.id(), memberId);
+          context.noteDeparture(group.id(), memberId, member.clientId(), member.clientHost(), cause, now);
           if (cause.isFailure()) {
             LOG.info(
                 "Member {} of group {} is fenced: it sent no heartbeat within its session timeout",
@@ -219,19 +215,10 @@ final class ShareHeartbeats {
 
   void awaitHeartbeat(String groupId, String memberId) {
     int timeoutMs = context.settings().group(groupId).get(GroupKeys.SHARE_SESSION_TIMEOUT_MS);
-    context
-        .timeouts()
-        .set(
-            sessionName(groupId, memberId),
-            Duration.ofMillis(timeoutMs),
-            new ShareTimeout.Session(groupId, memberId));
-  }
+    rebalance.timers().awaitHeartbeat(groupId, memberId, timeoutMs, new ShareTimeout.Session(groupId, memberId));
+}
 
-  private static String sessionName(String groupId, String memberId) {
-    return Timeouts.name("share-session", groupId, memberId);
-  }
-
-  private static Decision<ShareAnswer<ShareGroupHeartbeatResponse>> refuse(Refusal refusal) {
+private static Decision<ShareAnswer<ShareGroupHeartbeatResponse>> refuse(Refusal refusal) {
     ShareGroupHeartbeatResponse response =
         ShareGroupHeartbeatResponse.builder()
             .errorCode(refusal.error().code())

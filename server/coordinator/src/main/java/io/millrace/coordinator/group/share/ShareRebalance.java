@@ -1,4 +1,7 @@
 package io.millrace.coordinator.group.share;
+import io.millrace.coordinator.group.membership.EpochTimers;
+import io.millrace.coordinator.group.membership.PartitionProtocol;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.assignor.Assignment;
@@ -15,24 +18,42 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the epoch, the listed topics and the target assignment of share groups up to date.
-final class ShareRebalance implements AssignmentProtocol<ShareGroup> {
+final class ShareRebalance implements PartitionProtocol<ShareGroup> {
   private final GroupContext<ShareTimeout> context;
-  private final SubscribedTopics hashes = new SubscribedTopics();
-  private final TargetAssignments<ShareGroup> targets;
+  private final EpochTimers<ShareTimeout> timers;
+private final SubscribedTopics hashes = new SubscribedTopics();
+  private final TargetAssignments<ShareGroup, Assignment> targets;
 
   ShareRebalance(GroupContext<ShareTimeout> context) {
     this.context = context;
+this.timers = new EpochTimers<>(context.timeouts(), "share");
     this.targets = new TargetAssignments<>(context, this);
   }
 
-  TargetAssignments<ShareGroup> targets() {
+  TargetAssignments<ShareGroup, Assignment> targets() {
     return targets;
+  }
+
+  EpochTimers<ShareTimeout> timers() { return timers; }
+
+  /// Writes the topics if they have changed, and returns whether they have.
+  static boolean updateTopics(GroupDraft<ShareGroup> draft, StatefulTopics topics) {
+    if (topics.equals(draft.group().topics())) {
+      return false;
+    }
+    draft.write(ShareRecords.topics(draft.group().id(), topics));
+    return true;
+  }
+
+  static void bumpEpoch(GroupDraft<ShareGroup> draft, long metadataHash) {
+    ShareGroup group = draft.group();
+    draft.write(ShareRecords.epoch(group.id(), group.epoch() + 1, metadataHash));
   }
 
   /// Begins a new epoch if members or topics have changed.
   ///
   /// @param cause of a change of the members; null if they are the same
-  void updateEpoch(ShareDraft draft, Rebalances.@Nullable Cause cause) {
+  void updateEpoch(GroupDraft<ShareGroup> draft, Rebalances.@Nullable Cause cause) {
     ShareGroup group = draft.group();
     ClusterImage image = context.image();
     Set<String> names = group.subscribedTopics();
@@ -41,9 +62,9 @@ final class ShareRebalance implements AssignmentProtocol<ShareGroup> {
       topics = image.topic(name).map(topics::plus).orElse(topics);
     }
     long hash = hashes.hash(names, image);
-    boolean isChanged = draft.update(topics) || hash != group.metadataHash();
+    boolean isChanged = updateTopics(draft, topics) || hash != group.metadataHash();
     if (cause != null || (isChanged && !group.isEmpty())) {
-      draft.bumpEpoch(hash);
+      bumpEpoch(draft, hash);
       Rebalances.Cause counted = cause == null ? Rebalances.Cause.CHANGED : cause;
       draft.afterwards(() -> context.groups().rebalances().count(group.id(), counted));
     }
@@ -58,12 +79,12 @@ final class ShareRebalance implements AssignmentProtocol<ShareGroup> {
   }
 
   @Override
-  public Computation<ShareGroup> computation(ShareGroup group) {
+  public Computation<ShareGroup, Assignment> computation(ShareGroup group) {
     return new SimpleAssignor(group, context.image());
   }
 
   @Override
-  public void start(Computation<ShareGroup> computation) {
+  public void start(Computation<ShareGroup, Assignment> computation) {
     context.computations().start(() -> new ShareTimeout.Computed(computation, computation.run()));
   }
 
@@ -89,17 +110,13 @@ final class ShareRebalance implements AssignmentProtocol<ShareGroup> {
 
   @Override
   public void schedule(String groupId, long delayMs) {
-    context
-        .timeouts()
-        .set(reviewName(groupId), Duration.ofMillis(delayMs), new ShareTimeout.Review(groupId));
+    timers.awaitAssignment(groupId, delayMs, new ShareTimeout.Review(groupId));
   }
 
   @Override
   public void cancelScheduled(String groupId) {
-    context.timeouts().cancel(reviewName(groupId));
+    timers.cancelAssignment(groupId);
   }
 
-  private static String reviewName(String groupId) {
-    return "share-review:" + groupId;
-  }
+  
 }

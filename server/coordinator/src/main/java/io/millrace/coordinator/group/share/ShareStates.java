@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.share;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
@@ -76,7 +77,7 @@ public final class ShareStates {
   }
 
   /// Refuses records that do not fit into a batch, because the client would retry forever.
-  @Nullable Refusal checkSize(ShareDraft draft) {
+  @Nullable Refusal checkSize(GroupDraft<ShareGroup> draft) {
     return draft.records().isEmpty() || context.limit().fits(draft.records())
         ? null
         : tooLarge("The group would have " + draft.group().topics().listed().size() + " topics");
@@ -89,7 +90,7 @@ public final class ShareStates {
             .formatted(what, context.limit().bytes()));
   }
 
-  @Nullable Refusal checkBudget(ShareDraft draft, String memberId) {
+  @Nullable Refusal checkBudget(GroupDraft<ShareGroup> draft, String memberId) {
     String groupId = draft.group().id();
     Group before = context.groups().find(groupId);
     long growth =
@@ -103,7 +104,7 @@ public final class ShareStates {
   }
 
   /// Returns the work for a heartbeat; null if there is none, or if another request is doing it.
-  @Nullable StateWork claimWork(ShareDraft draft, Now now) {
+  @Nullable StateWork claimWork(GroupDraft<ShareGroup> draft, Now now) {
     return needsWork(draft.group(), now) ? claim(draft, true, now) : null;
   }
 
@@ -147,7 +148,7 @@ public final class ShareStates {
     initializedEpochs.clear();
   }
 
-  private StateWork claim(ShareDraft draft, boolean initializes, Now now) {
+  private StateWork claim(GroupDraft<ShareGroup> draft, boolean initializes, Now now) {
     draft.afterwards(() -> claimEndNanos.put(draft.group().id(), now.nanosIn(CLAIM_TIME)));
     return StateWork.of(draft.group(), context.image(), initializes);
   }
@@ -159,8 +160,8 @@ public final class ShareStates {
     if (group == null) {
       return Decision.reply(Optional.empty());
     }
-    ShareDraft draft = new ShareDraft(group);
-    if (isDone && draft.update(group.topics().endDeleting(work.deletions().keySet()))) {
+    GroupDraft<ShareGroup> draft = new GroupDraft<>(group);
+    if (isDone && ShareRebalance.updateTopics(draft, group.topics().endDeleting(work.deletions().keySet()))) {
       // Members may have subscribed to the topics meanwhile.
       draft.afterwards(() -> rebalance.schedule(group.id(), 0));
     }
@@ -185,7 +186,7 @@ public final class ShareStates {
     if (group == null || !group.isEmpty()) {
       return refuse(group == null ? notFound(groupId) : notEmpty(group));
     }
-    ShareDraft draft = new ShareDraft(group);
+    GroupDraft<ShareGroup> draft = new GroupDraft<>(group);
     if (!group.topics().deleting().isEmpty()) {
       // The client retries when the interrupted deletion is complete.
       Refusal busy =
@@ -203,8 +204,8 @@ public final class ShareStates {
         topics = topics.plus(topic);
       }
     }
-    draft.bumpEpoch(group.metadataHash());
-    draft.update(topics);
+    ShareRebalance.bumpEpoch(draft, group.metadataHash());
+    ShareRebalance.updateTopics(draft, topics);
     Refusal tooLarge = checkSize(draft);
     Refusal refusal = tooLarge == null ? checkBudget(draft, "") : tooLarge;
     return refusal != null
@@ -234,8 +235,8 @@ public final class ShareStates {
         topics = topics.beginDeleting(topic.getKey());
       }
     }
-    ShareDraft draft = new ShareDraft(group);
-    draft.update(topics);
+    GroupDraft<ShareGroup> draft = new GroupDraft<>(group);
+    ShareRebalance.updateTopics(draft, topics);
     Map<String, Uuid> ids = new TreeMap<>();
     topics
         .deleting()

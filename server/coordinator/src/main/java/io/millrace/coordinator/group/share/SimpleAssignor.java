@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /// Spreads the members of a share group over the partitions of their topics. Every subscriber gets
 /// a partition of each of its topics, and all partitions of a topic have the same number of
 /// members. Members keep their partitions as far as the balance allows.
-final class SimpleAssignor implements AssignmentProtocol.Computation<ShareGroup> {
+final class SimpleAssignor implements AssignmentProtocol.Computation<ShareGroup, Assignment> {
   static final String NAME = "simple";
 
   private final ShareGroup group;

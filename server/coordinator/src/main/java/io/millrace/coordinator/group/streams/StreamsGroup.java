@@ -1,4 +1,7 @@
 package io.millrace.coordinator.group.streams;
+import io.millrace.coordinator.group.streams.task.TaskAssignment;
+import io.millrace.coordinator.group.membership.EpochGroup;
+import io.millrace.coordinator.group.membership.Target;
 
 import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.StateRecord;
@@ -40,9 +43,13 @@ public record StreamsGroup(
     StreamsGroupMetadataValue metadata,
     @Nullable Topology topology,
     PSortedMap<String, StreamsMember> members,
-    TaskTarget target,
+    Target<TaskAssignment> target,
     StreamsIndex index)
-    implements Group {
+    implements Group, EpochGroup<StreamsGroup, TaskAssignment> {
+  /// The epoch is 1 because members get it while they wait, and their epoch 0 means joining.
+  private static final Target<TaskAssignment> NO_TARGET = Target.none(1, TaskAssignment.EMPTY);
+
+
   /// Members commit with their epoch, which older versions of OffsetCommit do not provide for.
   private static final short FIRST_COMMIT_VERSION = 9;
 
@@ -53,11 +60,11 @@ public record StreamsGroup(
         StreamsGroupMetadataValue.builder().epoch(1).build(),
         null,
         TreePMap.empty(),
-        TaskTarget.NONE,
+        NO_TARGET,
         StreamsIndex.EMPTY);
   }
 
-  /// Returns the group after applying a record; null if the record removes it.
+  @Override public
   @Nullable StreamsGroup with(StateRecord record) {
     ApiMessage value = record.value();
     return switch (record.key()) {
@@ -79,14 +86,14 @@ public record StreamsGroup(
           value instanceof StreamsGroupTargetAssignmentMetadataValue computed
               ? with(target.at(computed.assignmentEpoch(), computed.assignmentTimestamp()))
                   .withEpochOf(computed.assignmentEpoch())
-              : with(target.at(TaskTarget.NONE.epoch(), 0));
+              : with(target.at(NO_TARGET.epoch(), 0));
       case StreamsGroupTargetAssignmentMemberKey key ->
           with(
               target.with(
                   key.memberId(),
                   value == null
                       ? null
-                      : StreamsRecords.targetOf((StreamsGroupTargetAssignmentMemberValue) value)));
+                      : StreamsRecords.targetOf((StreamsGroupTargetAssignmentMemberValue) value), StreamsSizes::ofTarget));
       case StreamsGroupCurrentMemberAssignmentKey key ->
           withTasks(key.memberId(), (@Nullable StreamsGroupCurrentMemberAssignmentValue) value);
       default -> throw new IllegalArgumentException("not a streams group record: " + record);
@@ -97,7 +104,7 @@ public record StreamsGroup(
     return new StreamsGroup(id, newMetadata, topology, members, target, index);
   }
 
-  private StreamsGroup with(TaskTarget newTarget) {
+  private StreamsGroup with(Target<TaskAssignment> newTarget) {
     return new StreamsGroup(id, metadata, topology, members, newTarget, index);
   }
 
@@ -135,7 +142,7 @@ public record StreamsGroup(
         index.changed(members.get(memberId), member));
   }
 
-  int epoch() {
+  @Override public int epoch() {
     return metadata.epoch();
   }
 

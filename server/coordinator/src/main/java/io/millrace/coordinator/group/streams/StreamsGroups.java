@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.streams;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Machine;
@@ -61,12 +62,13 @@ public final class StreamsGroups implements GroupPart<StreamsTimeout> {
     }
     StreamsGroup next = (group == null ? StreamsGroup.empty(groupId) : group).with(record);
     if (record.key() instanceof StreamsGroupMemberMetadataKey key && record.value() == null) {
-      rebalance.timers().cancelMember(groupId, key.memberId());
+      rebalance.timers().shared().cancelMember(groupId, key.memberId());
       rebalance.reports().setOffsets(groupId, key.memberId(), MemberReports.TaskOffsets.NONE);
     }
     if (next == null) {
       context.groups().remove(groupId);
-      rebalance.targets().forget(groupId);
+      rebalance.delays().forget(groupId);
+rebalance.targets().forget(groupId);
       rebalance.topics().forget(groupId);
     } else {
       context.groups().put(next);
@@ -111,7 +113,7 @@ public final class StreamsGroups implements GroupPart<StreamsTimeout> {
     if (group == null) {
       return Decision.none();
     }
-    StreamsDraft draft = new StreamsDraft(group);
+    GroupDraft<StreamsGroup> draft = new GroupDraft<>(group);
     switch (timeout) {
       case StreamsTimeout.Session(_, String memberId) ->
           fence(draft, group.member(memberId), Cause.SESSION_TIMEOUT, now);
@@ -121,21 +123,21 @@ public final class StreamsGroups implements GroupPart<StreamsTimeout> {
         }
       }
       case StreamsTimeout.InitialDelay _ -> {
-        draft.afterwards(() -> rebalance.targets().endDelay(group.id()));
+        draft.afterwards(() -> rebalance.delays().endDelay(group.id()));
         rebalance.assign(draft, now);
       }
       case StreamsTimeout.NextAssignment _ -> {
-        if (!rebalance.targets().isDelayed(group.id())) {
+        if (!rebalance.delays().isDelayed(group.id())) {
           rebalance.assign(draft, now);
         }
       }
-      case StreamsTimeout.Computed computed -> rebalance.targets().take(draft, computed, now);
+      case StreamsTimeout.Computed computed -> rebalance.take(draft, computed, now);
     }
     return draft.decision();
   }
 
   /// Removes a member that has missed a timeout.
-  private void fence(StreamsDraft draft, @Nullable StreamsMember member, Cause cause, Now now) {
+  private void fence(GroupDraft<StreamsGroup> draft, @Nullable StreamsMember member, Cause cause, Now now) {
     if (member != null) {
       rebalance.remove(draft, member, cause, now);
       String failure =
@@ -172,7 +174,7 @@ public final class StreamsGroups implements GroupPart<StreamsTimeout> {
     }
     return request.memberEpoch() < 0
         ? leave(group, request, now)
-        : new StreamsHeartbeat(rebalance, new StreamsDraft(group), request, caller, now)
+        : new StreamsHeartbeat(rebalance, new GroupDraft<>(group), request, caller, now)
             .decide(null);
   }
 
@@ -184,11 +186,11 @@ public final class StreamsGroups implements GroupPart<StreamsTimeout> {
       return HeartbeatResult.refuse(refusal);
     }
     Group found = context.groups().find(groupId);
-    StreamsDraft draft;
+    GroupDraft<StreamsGroup> draft;
     if (found == null) {
-      draft = new StreamsDraft(StreamsGroup.empty(groupId));
+      draft = new GroupDraft<>(StreamsGroup.empty(groupId));
     } else if (found instanceof StreamsGroup group) {
-      draft = new StreamsDraft(group);
+      draft = new GroupDraft<>(group);
     } else if (!isClassic.test(found)) {
       return HeartbeatResult.refuse(notFound(groupId));
     } else if (!found.isEmpty()) {
@@ -199,7 +201,9 @@ public final class StreamsGroups implements GroupPart<StreamsTimeout> {
                   + groupId
                   + " is not a streams group. Stop all its members before you change group.protocol."));
     } else {
-      draft = StreamsDraft.replacing(found);
+      draft = new GroupDraft<>(StreamsGroup.empty(groupId));
+draft.writeForeign(found.tombstones());
+draft.cut();
       draft.afterwards(() -> LOG.info("Group {} changes to the streams protocol", groupId));
     }
     return new StreamsHeartbeat(rebalance, draft, request, caller, now).decide(topology);
@@ -211,7 +215,7 @@ public final class StreamsGroups implements GroupPart<StreamsTimeout> {
     if (refusal != null) {
       return HeartbeatResult.refuse(refusal);
     }
-    StreamsDraft draft = new StreamsDraft(group);
+    GroupDraft<StreamsGroup> draft = new GroupDraft<>(group);
     StreamsMember member = group.memberOrNew(request.memberId());
     if (request.shutdownApplication()) {
       draft.afterwards(() -> rebalance.reports().noteShutdown(group.id(), member.id()));

@@ -1,4 +1,7 @@
 package io.millrace.coordinator.group.streams;
+import java.util.function.Function;
+import io.millrace.coordinator.group.membership.TargetAssignments;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.BatchLimit;
 import io.millrace.coordinator.Decision;
@@ -41,7 +44,7 @@ final class StreamsHeartbeat {
 
   private final StreamsRebalance rebalance;
   private final GroupContext<StreamsTimeout> context;
-  private final StreamsDraft draft;
+  private final GroupDraft<StreamsGroup> draft;
   private final StreamsGroupHeartbeatRequest request;
   private final Caller caller;
   private final Now now;
@@ -53,7 +56,7 @@ final class StreamsHeartbeat {
 
   StreamsHeartbeat(
       StreamsRebalance rebalance,
-      StreamsDraft draft,
+      GroupDraft<StreamsGroup> draft,
       StreamsGroupHeartbeatRequest request,
       Caller caller,
       Now now) {
@@ -140,25 +143,21 @@ final class StreamsHeartbeat {
 
   private Decision<HeartbeatResult> decide(
       GroupTopics.Snapshot topics, StreamsMember before, StreamsMember updated) {
-    TaskTargets targets = rebalance.targets();
+    InitialDelays delays = rebalance.delays();
     MemberReports reports = rebalance.reports();
     boolean isDelayed =
-        draft.group().isEmpty() ? targets.delayFirst(draft, settings) : targets.isDelayed(groupId);
+        draft.group().isEmpty() ? delays.delayFirst(draft, settings) : delays.isDelayed(groupId);
     rebalance.updateEpoch(draft, topics, settings, write(before, updated));
     MemberReports.TaskOffsets known = reports.offsetsOf(groupId, memberId);
     MemberReports.TaskOffsets offsets = known.updatedBy(request);
-    TaskTargets.Outcome outcome =
+Function<String, MemberReports.TaskOffsets> offsetsOf = id -> id.equals(memberId) ? offsets : reports.offsetsOf(groupId, id);
+    TargetAssignments.Status outcome =
         isDelayed
-            ? TaskTargets.Outcome.INITIAL_DELAY
-            : targets.update(
-                draft,
-                topics,
-                settings,
-                id -> id.equals(memberId) ? offsets : reports.offsetsOf(groupId, id),
-                now);
+            ? TargetAssignments.Status.INITIAL_DELAY
+            : rebalance.targets().update(draft, group -> rebalance.assignments().computation(group, topics, settings, offsetsOf), now).status();
     draft.cut();
     StreamsMember after = rebalance.reconcile(draft, updated, reported);
-    if (outcome == TaskTargets.Outcome.NO_ROOM
+    if (outcome == TargetAssignments.Status.REFUSED
         || !hasRoom(offsets.heapBytes() - known.heapBytes())) {
       StateBudget budget = context.budget();
       return HeartbeatResult.refuse(
@@ -254,7 +253,7 @@ final class StreamsHeartbeat {
       GroupTopics.Snapshot topics,
       StreamsMember before,
       StreamsMember after,
-      TaskTargets.Outcome outcome) {
+      TargetAssignments.Status outcome) {
     int endpointEpoch = Endpoints.epoch(draft.group());
     StreamsGroupHeartbeatResponse.Builder response =
         StreamsGroupHeartbeatResponse.builder()
@@ -293,11 +292,11 @@ final class StreamsHeartbeat {
   /// not processed meanwhile. Kafka always uses the full interval. A member that waits for topics
   /// must get the full one, because it derives its patience from it.
   private int intervalMs(
-      GroupTopics.Snapshot topics, StreamsMember member, TaskTargets.Outcome outcome) {
+      GroupTopics.Snapshot topics, StreamsMember member, TargetAssignments.Status outcome) {
     boolean waits =
         member.tasks().state() == MemberTasks.State.UNRELEASED_TASKS
-            || outcome == TaskTargets.Outcome.ASSIGNMENT_INTERVAL
-            || outcome == TaskTargets.Outcome.COMPUTING;
+            || outcome == TargetAssignments.Status.ASSIGNMENT_INTERVAL
+            || outcome == TargetAssignments.Status.COMPUTING;
     int intervalMs = settings.heartbeatIntervalMs();
     return waits && topics.resolved().isReady()
         ? Math.min(intervalMs, WAITING_INTERVAL_MS)
@@ -305,7 +304,7 @@ final class StreamsHeartbeat {
   }
 
   private List<Status> statuses(
-      GroupTopics.Snapshot topics, StreamsMember member, TaskTargets.Outcome outcome) {
+      GroupTopics.Snapshot topics, StreamsMember member, TargetAssignments.Status outcome) {
     List<Status> statuses = new ArrayList<>();
     int ownEpoch = member.metadata().topologyEpoch();
     if (ownEpoch < topics.topology().epoch()) {
@@ -326,7 +325,7 @@ final class StreamsHeartbeat {
       case COMPUTING ->
           statuses.add(
               StreamsStatus.ASSIGNMENT_DELAYED.with("The next assignment is being computed."));
-      case UP_TO_DATE, NO_ROOM -> {}
+      case UP_TO_DATE, REFUSED -> {}
     }
     Optional.ofNullable(topics.resolved().problem()).ifPresent(statuses::add);
     String requester = rebalance.reports().shutdownBy(groupId);

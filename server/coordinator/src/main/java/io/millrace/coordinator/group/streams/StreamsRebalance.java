@@ -1,4 +1,7 @@
 package io.millrace.coordinator.group.streams;
+import io.millrace.coordinator.group.membership.TargetAssignments;
+import io.millrace.coordinator.group.membership.EpochTimers;
+import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.context.GroupContext;
@@ -16,30 +19,29 @@ import org.slf4j.LoggerFactory;
 
 /// The steps by which a streams group gets a new assignment, with the soft state that they share. A
 /// change of a member, a topic or a setting bumps the epoch of the group, a new epoch needs a
-/// target assignment ([TaskTargets]), and each member is moved towards its target.
+/// target assignment ([TargetAssignments]), and each member is moved towards its target.
 record StreamsRebalance(
     GroupContext<StreamsTimeout> context,
     StreamsTimers timers,
     GroupTopics topics,
-    TaskTargets targets,
+    InitialDelays delays, StreamsAssignments assignments, TargetAssignments<StreamsGroup, TaskAssignment> targets,
     MemberReports reports) {
   private static final Logger LOG = LoggerFactory.getLogger(StreamsRebalance.class);
 
   static StreamsRebalance of(GroupContext<StreamsTimeout> context) {
-    StreamsTimers timers = new StreamsTimers(context.timeouts());
-    return new StreamsRebalance(
-        context,
-        timers,
-        new GroupTopics(context),
-        new TaskTargets(context, timers),
-        new MemberReports());
+    StreamsTimers timers = new StreamsTimers(new EpochTimers<>(context.timeouts(), "streams"));
+    GroupTopics topics = new GroupTopics(context);
+    InitialDelays delays = new InitialDelays(timers);
+    MemberReports reports = new MemberReports();
+    StreamsAssignments assignments = new StreamsAssignments(context, timers, topics, reports, delays);
+    return new StreamsRebalance(context, timers, topics, delays, assignments, new TargetAssignments<>(context, assignments), reports);
   }
 
   /// Bumps the group epoch if `news` is set, or if the topics or settings have changed.
   ///
   /// @param news how the members have changed; null if they have not
   void updateEpoch(
-      StreamsDraft draft,
+      GroupDraft<StreamsGroup> draft,
       GroupTopics.Snapshot snapshot,
       StreamsSettings settings,
       @Nullable Cause news) {
@@ -63,7 +65,7 @@ record StreamsRebalance(
     }
   }
 
-  private void bump(StreamsDraft draft, StreamsGroupMetadataValue metadata, Cause cause) {
+  private void bump(GroupDraft<StreamsGroup> draft, StreamsGroupMetadataValue metadata, Cause cause) {
     String groupId = draft.group().id();
     draft.write(
         StreamsRecords.epoch(groupId, metadata.toBuilder().epoch(metadata.epoch() + 1).build()));
@@ -71,7 +73,7 @@ record StreamsRebalance(
   }
 
   /// Computes a target assignment that had to wait.
-  void assign(StreamsDraft draft, Now now) {
+  void assign(GroupDraft<StreamsGroup> draft, Now now) {
     StreamsGroup group = draft.group();
     Topology topology = group.topology();
     if (topology != null && !group.isEmpty()) {
@@ -79,15 +81,24 @@ record StreamsRebalance(
       StreamsSettings settings = StreamsSettings.of(context, group.id());
       updateEpoch(draft, snapshot, settings, null);
       // If there is no room, the next heartbeat says so.
-      targets.update(draft, snapshot, settings, id -> reports.offsetsOf(group.id(), id), now);
+      targets.update(draft, current -> assignments.computation(current, snapshot, settings, id -> reports.offsetsOf(group.id(), id)), now); } }
+
+  /// Handles a target assignment that a task has computed. It is stale if the topics or settings
+  /// have changed meanwhile, and the next one must be for the epoch that says so.
+  void take(GroupDraft<StreamsGroup> draft, StreamsTimeout.Computed computed, Now now) {
+    StreamsGroup group = draft.group();
+    Topology topology = group.topology();
+    if (topology != null && !group.isEmpty()) {
+      updateEpoch(draft, topics.of(group.id(), topology), StreamsSettings.of(context, group.id()), null);
     }
+    targets.take(draft, computed.computation(), computed.targets(), now);
   }
 
   /// Moves a member a step towards its target, and returns the updated member.
   ///
   /// @param reported the tasks that the member reports as its own; null if it does not report any
   StreamsMember reconcile(
-      StreamsDraft draft, StreamsMember member, @Nullable TaskAssignment reported) {
+      GroupDraft<StreamsGroup> draft, StreamsMember member, @Nullable TaskAssignment reported) {
     StreamsGroup group = draft.group();
     MemberTasks next =
         new TaskReconciliation(
@@ -100,7 +111,7 @@ record StreamsRebalance(
     return next.equals(member.tasks()) ? member : setTasks(draft, member, next);
   }
 
-  private StreamsMember setTasks(StreamsDraft draft, StreamsMember member, MemberTasks tasks) {
+  private StreamsMember setTasks(GroupDraft<StreamsGroup> draft, StreamsMember member, MemberTasks tasks) {
     String groupId = draft.group().id();
     StreamsMember updated = member.with(tasks);
     draft.write(StreamsRecords.current(groupId, member.id(), tasks));
@@ -109,7 +120,7 @@ record StreamsRebalance(
   }
 
   /// Records that a static member has stopped. It keeps its tasks until its session ends.
-  void suspend(StreamsDraft draft, StreamsMember member) {
+  void suspend(GroupDraft<StreamsGroup> draft, StreamsMember member) {
     setTasks(
         draft,
         member,
@@ -120,7 +131,7 @@ record StreamsRebalance(
   }
 
   /// Replaces a static member that has stopped by its successor, which gets its tasks.
-  static void replace(StreamsDraft draft, StreamsMember old, String newId) {
+  static void replace(GroupDraft<StreamsGroup> draft, StreamsMember old, String newId) {
     String groupId = draft.group().id();
     TaskAssignment target = draft.group().target().of(old.id());
     StreamsMember successor =
@@ -133,7 +144,7 @@ record StreamsRebalance(
   }
 
   /// Removes a member, so that the others get its tasks.
-  void remove(StreamsDraft draft, StreamsMember member, Cause cause, Now now) {
+  void remove(GroupDraft<StreamsGroup> draft, StreamsMember member, Cause cause, Now now) {
     String groupId = draft.group().id();
     StreamsRecords.noMember(groupId, member.id()).forEach(draft::write);
     bump(draft, draft.group().metadata(), cause);
@@ -141,16 +152,9 @@ record StreamsRebalance(
       // The retention time of its offsets begins now.
       draft.write(StreamsRecords.targetEpoch(groupId, draft.group().epoch(), now.wallMs()));
     }
-    Rebalances.Departure departure =
-        new Rebalances.Departure(
-            member.id(),
-            member.metadata().clientId(),
-            member.metadata().clientHost(),
-            cause,
-            now.wallMs());
     draft.afterwards(
         () -> {
-          context.groups().rebalances().note(groupId, departure);
+          context.noteDeparture(groupId, member.id(), member.metadata().clientId(), member.metadata().clientHost(), cause, now);
           reports.endShutdownIfDone(draft.group());
         });
   }

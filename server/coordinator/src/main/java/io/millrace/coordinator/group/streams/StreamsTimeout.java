@@ -1,4 +1,5 @@
 package io.millrace.coordinator.group.streams;
+import io.millrace.coordinator.group.membership.AssignmentProtocol;
 
 import io.millrace.coordinator.group.streams.task.TaskAssignment;
 import java.util.SortedMap;
@@ -23,12 +24,12 @@ public sealed interface StreamsTimeout {
 
   /// A task has computed a target assignment.
   ///
-  /// @param group as it was when the computation began
-  record Computed(StreamsGroup group, SortedMap<String, TaskAssignment> targets)
+  /// @param targets of the members that the group had when the computation began
+ record Computed(AssignmentProtocol.Computation<StreamsGroup, TaskAssignment> computation, SortedMap<String, TaskAssignment> targets)
       implements StreamsTimeout {
     @Override
     public String groupId() {
-      return group.id();
+      return computation.group().id();
     }
   }
 }

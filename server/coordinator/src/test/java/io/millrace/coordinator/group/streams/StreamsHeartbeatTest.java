@@ -114,10 +114,9 @@ final class StreamsHeartbeatTest {
     send(join("b"));
     assertThat(shard.computationCount()).isEqualTo(1);
     shard.finishComputations();
-    assertThat(assigned(send(beat("a", 1))))
-        .as("a stale result is used")
-        .isEqualTo(tasks("0123", ""));
-    shard.advance(Duration.ZERO);
+    assertThat(shard.computationCount()).as("a stale result is computed again").isEqualTo(1);
+    shard.finishComputations();
+    assertThat(assigned(send(beat("a", 1)))).as("no task moves twice").isEqualTo(tasks("01", ""));
     streams.settle();
     assertThat(streams.tasksOf("b").assigned()).isEqualTo(tasks("23", ""));
   }
