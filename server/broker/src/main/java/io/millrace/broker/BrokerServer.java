@@ -1,8 +1,7 @@
 package io.millrace.broker;
 
-import io.millrace.listeners.route.Route;
-import io.millrace.broker.api.LocalController;
 import io.millrace.broker.api.ConnectionAddresses;
+import io.millrace.broker.api.LocalController;
 import io.millrace.broker.api.streams.StreamsRoutes;
 import io.millrace.cluster.Node;
 import io.millrace.cluster.Part;
@@ -32,6 +31,7 @@ import io.millrace.listeners.SecureNet;
 import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.listeners.pages.WebPasswords;
 import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.route.Route;
 import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
@@ -51,15 +51,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A node: the core, and the [Feature]s that it is given. [#startParts] creates its parts and
 /// starts them in order; [#stop] closes them in reverse order.
 ///
 /// [#start] and [#stop] are each called once, the latter only after the former has ended.
 public final class BrokerServer {
-  
 
   private final Host host;
   private final SecureNet net;
@@ -193,7 +190,8 @@ public final class BrokerServer {
             node,
             logs.open(host.with(home.disk()), config, home, network),
             network,
-            listeners.stores(), this::controllerRoutes);
+            listeners.stores(),
+            this::controllerRoutes);
     metadata = controller.metadata();
     AutoJoin join = new AutoJoin(host, config, network);
     closings.push(join::close);
@@ -233,10 +231,10 @@ public final class BrokerServer {
   }
 
   private List<Route<?>> controllerRoutes(LocalController local) {
-return features.stream().flatMap(feature -> feature.controllerRoutes(local).stream()).toList();
-}
+    return features.stream().flatMap(feature -> feature.controllerRoutes(local).stream()).toList();
+  }
 
-/// Creates the parts that only a broker has, in their order.
+  /// Creates the parts that only a broker has, in their order.
   private List<Part> brokerParts(
       Node node,
       ControllerPart controller,

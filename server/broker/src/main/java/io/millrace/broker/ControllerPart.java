@@ -1,6 +1,5 @@
 package io.millrace.broker;
 
-import java.util.function.Function;
 import io.millrace.broker.api.ControllerLink;
 import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.api.LocalController;
@@ -39,6 +38,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /// The cluster metadata on a node. Every node follows the metadata log. A node that stores the log
 /// also serves it to others, and is the active controller while it leads.

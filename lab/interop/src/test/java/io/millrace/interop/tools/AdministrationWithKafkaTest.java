@@ -332,7 +332,10 @@ final class AdministrationWithKafkaTest {
     assertThat(run("cluster status")).contains(BROKER.bootstrap());
     var checked = new ByteArrayOutputStream();
     assertThat(execute("cluster check", "", checked, new StringWriter())).isOne();
-    assertThat(checked.toString(StandardCharsets.UTF_8)).containsPattern("CRITICAL +voters").containsPattern("not checked +heap").doesNotContain("object-store");
+    assertThat(checked.toString(StandardCharsets.UTF_8))
+        .containsPattern("CRITICAL +voters")
+        .containsPattern("not checked +heap")
+        .doesNotContain("object-store");
     assertThat(run("cluster replicate --factor 1")).contains("at least 1 replicas");
     assertThat(refusal("cluster drain --broker " + node)).contains("add a broker");
     assertThat(refusal("cluster add-voter --voter 9@" + BROKER.bootstrap()))

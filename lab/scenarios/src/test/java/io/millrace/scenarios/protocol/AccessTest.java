@@ -3,7 +3,6 @@ package io.millrace.scenarios.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.client.internal.access.Machinery;
 import io.millrace.broker.fixture.BrokerClient;
 import io.millrace.broker.fixture.InProcessBroker;
 import io.millrace.broker.fixture.Requests;
@@ -11,6 +10,7 @@ import io.millrace.broker.fixture.samples.ValidRequests;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.host.Net;
 import io.millrace.ops.cluster.BackupOperations;
 import io.millrace.ops.cluster.ClusterOperations;

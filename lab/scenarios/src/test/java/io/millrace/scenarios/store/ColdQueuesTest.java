@@ -1,46 +1,25 @@
 package io.millrace.scenarios.store;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.millrace.broker.fixture.MetricsPage;
-import io.millrace.broker.fixture.SimulatedCluster;
-import io.millrace.broker.fixture.SimulatedQuorum;
+
 import io.millrace.broker.fixture.StoreCluster;
-import io.millrace.client.Transactions;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.internal.access.Machinery;
-import io.millrace.client.record.NewRecord;
-import io.millrace.client.record.StoredRecord;
 import io.millrace.connection.VersionedRequest;
-import io.millrace.host.Deadline;
-import io.millrace.host.Net;
-import io.millrace.host.StoreAddress;
-import io.millrace.metadata.log.Quorum;
-import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
-import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.RedriveOutcome;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.RedriveRecordsRequest;
 import io.millrace.protocol.message.RedriveRecordsResponse;
-import io.millrace.simulator.SimulatedStore.Request;
-import io.millrace.simulator.StoreFaults.Fault;
-import io.millrace.storage.log.Read;
-import io.millrace.storage.segment.AbortedTransaction;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Queues whose records are only in the object store.
@@ -101,5 +80,4 @@ final class ColdQueuesTest {
           });
     }
   }
-
 }

@@ -1,9 +1,9 @@
 package io.millrace.scenarios.swarm;
 
-import io.millrace.client.internal.access.Machinery;
 import io.millrace.broker.fixture.SimulatedProgram;
 import io.millrace.client.Client;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.SchemaRegistryRequest;

@@ -1,5 +1,4 @@
 package io.millrace.coordinator.group;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
@@ -20,6 +19,7 @@ import io.millrace.coordinator.group.context.Refusal;
 import io.millrace.coordinator.group.context.SubscribedTopics;
 import io.millrace.coordinator.group.embedded.Bytes;
 import io.millrace.coordinator.group.embedded.EmbeddedProtocol;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.membership.MemberAssignment;
 import io.millrace.coordinator.group.membership.MemberState;
 import io.millrace.coordinator.group.membership.OwnedPartitions;

@@ -476,7 +476,7 @@ class RefusedCommandTest {
         ShareCommand.BeginAlter.class,
         _ -> new ShareCommand.BeginAlter("new", List.of(ClassicShard.TOPIC)));
     example(ShareCommand.ClaimOverdueWork.class, _ -> new ShareCommand.ClaimOverdueWork());
- example(ShareCommand.BeginDelete.class, _ -> new ShareCommand.BeginDelete("idle", null));
+    example(ShareCommand.BeginDelete.class, _ -> new ShareCommand.BeginDelete("idle", null));
     example(
         ShareCommand.Finish.class,
         _ -> new ShareCommand.Finish(new StateWork("sharing", 2, Map.of(), Map.of()), false));

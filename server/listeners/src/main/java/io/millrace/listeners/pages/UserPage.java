@@ -10,8 +10,8 @@ import java.util.Optional;
 /// before they get here.
 public interface UserPage {
   /// Answers a request as its user.
-///
-/// @param rights empty if ACLs are off
+  ///
+  /// @param rights empty if ACLs are off
   HttpReply answer(HttpRequest request, Optional<Permissions> rights)
       throws IOException, InterruptedException;
 }

@@ -146,7 +146,9 @@ final class Sweep {
     return offset < 0
         || (archive.state().purgedOffset() >= offset
             && archive.writers().values().stream()
-                .allMatch(each -> each.seenOffset() >= offset || !BackupMaintenance.isRunning(each, image))
+                .allMatch(
+                    each ->
+                        each.seenOffset() >= offset || !BackupMaintenance.isRunning(each, image))
             && archive.partlyDeadObjects().stream()
                 .noneMatch(each -> each.seenOffset() < offset && !archive.isBorrowed(each)));
   }

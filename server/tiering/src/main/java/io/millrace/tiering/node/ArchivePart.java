@@ -163,9 +163,13 @@ final class ArchivePart implements Part, ReplicaHook {
     tasks.add(context.host().tasks().startDedicated("manifests", () -> repeat(maintenance::save)));
     tasks.add(context.host().tasks().startDedicated("sweeper", () -> repeat(maintenance::sweep)));
     tasks.add(
-        context.host().tasks().startDedicated("store check", () -> repeat(archiver.losses()::check)));
+        context
+            .host()
+            .tasks()
+            .startDedicated("store check", () -> repeat(archiver.losses()::check)));
     tasks.add(
-        context.host()
+        context
+            .host()
             .tasks()
             .startDedicated(
                 "local retention",
@@ -173,7 +177,8 @@ final class ArchivePart implements Part, ReplicaHook {
                     repeat(
                         () -> {
                           retention.run();
-                          return context.host()
+                          return context
+                              .host()
                               .clock()
                               .deadlineIn(context.settings().interval().dividedBy(2));
                         })));

@@ -1,34 +1,19 @@
 package io.millrace.tiering.upload;
-import io.millrace.host.Backoff;
 
+import io.millrace.host.Backoff;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.Partition;
-import io.millrace.metadata.Topic;
-import io.millrace.metadata.archive.Archive;
-import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.config.BrokerKeys;
-import io.millrace.metadata.controller.archive.AlterArchive;
-import io.millrace.metadata.record.MetadataRecord;
-import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.replication.LedPartition;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.tiering.Catalog;
 import io.millrace.tiering.bucket.Pace;
-import io.millrace.tiering.bucket.StoreFailure;
 import io.millrace.tiering.bucket.Window;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +26,9 @@ public final class Archiver {
   /// A round with a long backlog gives way to a new one, so that other partitions stay fresh.
   private static final Duration LONGEST_ROUND = Duration.ofMinutes(1);
 
-  private static final Backoff.Pauses RETRIES = new Backoff.Pauses(Duration.ofMillis(500), Duration.ofSeconds(512));
- private static final Duration INACTIVE_PAUSE = Duration.ofMillis(100);
+  private static final Backoff.Pauses RETRIES =
+      new Backoff.Pauses(Duration.ofMillis(500), Duration.ofSeconds(512));
+  private static final Duration INACTIVE_PAUSE = Duration.ofMillis(100);
   private static final int QUIET_FAILURES = 4;
 
   private final UploadContext context;
@@ -75,7 +61,8 @@ public final class Archiver {
         new Pace(
             context.clock(),
             () ->
-                context.settings()
+                context
+                    .settings()
                     .broker()
                     .get()
                     .get(BrokerKeys.REMOTE_LOG_MANAGER_COPY_MAX_BYTES_PER_SECOND));
@@ -101,7 +88,8 @@ public final class Archiver {
 
   /// Estimates the bytes that are due for upload now. Needs no round, so it grows while one hangs.
   public long pendingBytes() {
-    UploadPlanner planner = context.planner(); Map<String, TopicPolicy> policies = new HashMap<>();
+    UploadPlanner planner = context.planner();
+    Map<String, TopicPolicy> policies = new HashMap<>();
     long bytes = 0;
     for (LedPartition led : context.partitions().led()) {
       TopicPolicy policy =
@@ -117,10 +105,13 @@ public final class Archiver {
   public Deadline runRound() throws InterruptedException {
     long intervalMs = context.settings().interval().toMillis();
     Deadline next =
-        context.clock()
+        context
+            .clock()
             .deadlineIn(
-                Duration.ofMillis(intervalMs - Math.floorMod(context.clock().wallMs(), intervalMs)));
-    if (context.catalog()
+                Duration.ofMillis(
+                    intervalMs - Math.floorMod(context.clock().wallMs(), intervalMs)));
+    if (context
+        .catalog()
         .inForce()
         .broker(context.brokerId())
         .filter(each -> each.isActive() && each.epoch() == context.catalog().brokerEpoch())
@@ -146,8 +137,7 @@ public final class Archiver {
       check.reset();
       fail(String.valueOf(e.getMessage()));
     }
-    return next.earlier(
-        context.clock().deadlineIn(RETRIES.after(++failures)));
+    return next.earlier(context.clock().deadlineIn(RETRIES.after(++failures)));
   }
 
   /// Returns whether the next round can wait until it is due.
@@ -156,8 +146,10 @@ public final class Archiver {
     ClusterImage image = context.catalog().committed();
     Uploader uploader = new Uploader(context, reports, rewrites, pace, window);
     UploadRound round =
-        new UploadRound(context, reports, rewrites, uploader, RoundTargets.find(context, image, startMs));
-    OptionalLong settledMs = context.settings().hasBackup() ? decisions.settledMs() : OptionalLong.of(-1);
+        new UploadRound(
+            context, reports, rewrites, uploader, RoundTargets.find(context, image, startMs));
+    OptionalLong settledMs =
+        context.settings().hasBackup() ? decisions.settledMs() : OptionalLong.of(-1);
     // This comes first, so that retention continues while the store is unavailable.
     round.commitBounds(startMs);
     check.ensure();

@@ -1,12 +1,10 @@
 package io.millrace.tiering.upload;
 
-import io.millrace.replication.LedPartition;
-
 /// An extent to write.
 ///
 /// @param to where it ends, unless an append is full before
 /// @param bytes its expected size
-record Job( Source source, long from, long to, long bytes) {
+record Job(Source source, long from, long to, long bytes) {
   /// Where the batches come from.
   enum Source {
     /// The log, after the end of the archive.

@@ -10,19 +10,29 @@ import io.millrace.tiering.read.Seeding;
 /// The positions of a log that this broker leads.
 record LeaderLog(LedPartition led) implements LogPositions {
   @Override
-  public LogConfig config() { return led.log().config(); }
+  public LogConfig config() {
+    return led.log().config();
+  }
 
   @Override
-  public long startOffset() { return led.log().logStartOffset(); }
+  public long startOffset() {
+    return led.log().logStartOffset();
+  }
 
   @Override
-  public long endOffset() { return led.log().logEndOffset(); }
+  public long endOffset() {
+    return led.log().logEndOffset();
+  }
 
   @Override
-  public long compactedTo() { return led.log().reshaping().compactedTo(); }
+  public long compactedTo() {
+    return led.log().reshaping().compactedTo();
+  }
 
   @Override
-  public long sizeInBytes() { return led.log().sizeInBytes(); }
+  public long sizeInBytes() {
+    return led.log().sizeInBytes();
+  }
 
   @Override
   public long bytesBetween(long from, long to) {
@@ -45,8 +55,12 @@ record LeaderLog(LedPartition led) implements LogPositions {
   }
 
   @Override
-  public boolean hasEndOf(Extent extent) { return Seeding.isIn(led.log(), extent); }
+  public boolean hasEndOf(Extent extent) {
+    return Seeding.isIn(led.log(), extent);
+  }
 
   @Override
-  public boolean isOnAllDisks(long offset) { return led.isOnAllDisks(offset); }
+  public boolean isOnAllDisks(long offset) {
+    return led.isOnAllDisks(offset);
+  }
 }

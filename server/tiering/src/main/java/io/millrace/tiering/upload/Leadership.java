@@ -18,6 +18,9 @@ record Leadership(Uuid topicId, int partition, int leaderEpoch) {
 
   /// Begins a change of the partition's archive.
   PartitionArchiveRecord.Builder change() {
-    return PartitionArchiveRecord.builder().topicId(topicId).partitionId(partition).leaderEpoch(leaderEpoch);
+    return PartitionArchiveRecord.builder()
+        .topicId(topicId)
+        .partitionId(partition)
+        .leaderEpoch(leaderEpoch);
   }
 }

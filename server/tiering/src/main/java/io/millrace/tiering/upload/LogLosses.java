@@ -24,7 +24,8 @@ record LogLosses(UploadContext context) {
   private static final Logger LOG = LoggerFactory.getLogger(LogLosses.class);
 
   /// To be called before a change of a partition's bounds is committed.
-  void beforeChange(LedPartition led, TopicPolicy policy, PartitionArchive before, PartitionArchiveRecord change)
+  void beforeChange(
+      LedPartition led, TopicPolicy policy, PartitionArchive before, PartitionArchiveRecord change)
       throws IOException, InterruptedException {
     if (before.isTiered() || !policy.isBackedUp()) {
       return;
@@ -33,7 +34,8 @@ record LogLosses(UploadContext context) {
     List<OffsetRange> dropped = new ArrayList<>();
     PartitionArchive after = before.after(change);
     if (after.start() > before.start() && !before.extents().isEmpty()) {
-      for (OffsetRange lost : LostOffsets.read(context.host().disk(), log.path()).orElse(List.of())) {
+      for (OffsetRange lost :
+          LostOffsets.read(context.host().disk(), log.path()).orElse(List.of())) {
         // The backup keeps the records of a hole until the start of the log passes over it.
         if (lost.to() == after.start() && lost.from() < before.end()) {
           dropped.add(new OffsetRange(Math.max(lost.from(), before.start()), lost.to()));
@@ -78,7 +80,9 @@ record LogLosses(UploadContext context) {
       }
     }
     if (!fresh.isEmpty() && state.savedMs() >= 0 && context.ownership().isInForce()) {
-      context.catalog().commit(context.clock(), List.of(StateChange.lose(state.id(), fresh)), false);
+      context
+          .catalog()
+          .commit(context.clock(), List.of(StateChange.lose(state.id(), fresh)), false);
       fresh.forEach(each -> LOG.error("{}", new OpenLoss(led.name().topic(), each).describe()));
     }
   }
@@ -98,7 +102,8 @@ record LogLosses(UploadContext context) {
     if (!open.isEmpty() && !isDryRun) {
       List<ArchiveRecord.LogLoss> givenUp =
           open.stream().map(each -> each.entry().toBuilder().isGivenUp(true).build()).toList();
-      context.catalog()
+      context
+          .catalog()
           .commit(
               context.clock(),
               List.of(StateChange.lose(image.archive().state().id(), givenUp)),

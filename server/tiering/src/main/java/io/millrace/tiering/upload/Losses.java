@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Finds the extents of a broker's partitions that the store has lost: by listing the store from
-/// time to time, by reading a few, and from the downloads that have failed. [RewritePlanner] writes them
-/// again if it can. An operator may have the rest skipped.
+/// time to time, by reading a few, and from the downloads that have failed. [RewritePlanner] writes
+/// them again if it can. An operator may have the rest skipped.
 public final class Losses {
   private static final Logger LOG = LoggerFactory.getLogger(Losses.class);
 
@@ -131,7 +131,8 @@ public final class Losses {
     ExtentReader reader = context.downloads().reader();
     if (reader.hasFaults()) {
       for (Extent each :
-          context.archive()
+          context
+              .archive()
               .allExtents()
               .filter(extent -> !extent.isSkipped() && reader.faultOf(extent).isPresent())
               .limit(READS_PER_CHECK)
@@ -260,7 +261,8 @@ public final class Losses {
     count = all;
     return all > 0
         ? line
-        : context.downloads()
+        : context
+            .downloads()
             .reader()
             .refusal()
             .map(each -> "records in the store cannot be read: " + each.message())

@@ -76,7 +76,8 @@ final class Reports {
             .archive()
             .writers()
             .getOrDefault(
-                context.brokerId(), ArchiveWriterRecord.builder().brokerId(context.brokerId()).build())
+                context.brokerId(),
+                ArchiveWriterRecord.builder().brokerId(context.brokerId()).build())
             .toBuilder()
             .brokerEpoch(context.catalog().brokerEpoch())
             .nextNumber(++nextNumber);

@@ -24,7 +24,12 @@ import java.util.function.Predicate;
 /// @param isLost whether the store is known to have lost an extent
 /// @param toEmpty the shared objects whose extents move out
 /// @param repackAgeMs how long an object may keep deleted records
-record RewritePlanner(Archive catalog, Predicate<Extent> isLost, Set<StoredObject> toEmpty, long repackAgeMs, long nowMs) {
+record RewritePlanner(
+    Archive catalog,
+    Predicate<Extent> isLost,
+    Set<StoredObject> toEmpty,
+    long repackAgeMs,
+    long nowMs) {
   private static final int MIN_MERGED = 8;
 
   /// An extent is merged with later ones when they are this many times its size together. So a byte
@@ -46,7 +51,8 @@ record RewritePlanner(Archive catalog, Predicate<Extent> isLost, Set<StoredObjec
       return new Merge(Optional.empty(), before);
     }
     // Newer values have to be in the store before older ones leave it.
-    boolean mayReplace = followsCompaction(log, archive) && restorableEnd(archive) >= log.compactedTo();
+    boolean mayReplace =
+        followsCompaction(log, archive) && restorableEnd(archive) >= log.compactedTo();
     RewriteProgress progress = mayReplace ? withReplacement(target, archive, before) : before;
     return new Merge(
         mayReplace && progress.replacedTo() >= 0
@@ -80,7 +86,8 @@ record RewritePlanner(Archive catalog, Predicate<Extent> isLost, Set<StoredObjec
     for (int first = 0; first < extents.size(); first++) {
       Extent extent = extents.get(first);
       if (extent.isSkipped() && mustLeaveObject(extent)) {
-        return Optional.of(new Job(Job.Source.VERBATIM, extent.baseOffset(), extent.endOffset(), extent.bytes()));
+        return Optional.of(
+            new Job(Job.Source.VERBATIM, extent.baseOffset(), extent.endOffset(), extent.bytes()));
       } else if (moves.test(extent)) {
         List<Extent> run = longestRun(target.log(), archive, first, moves);
         return Optional.of(rewrite(target.log(), archive, run, progress));
@@ -96,7 +103,8 @@ record RewritePlanner(Archive catalog, Predicate<Extent> isLost, Set<StoredObjec
   /// A trim may end inside an extent, which without retention would stay for good.
   private boolean mustMove(Extent extent, PartitionArchive archive) {
     return mustLeaveObject(extent)
-        || (extent.baseOffset() < archive.start() && nowMs - extent.stored().createdMs() > repackAgeMs);
+        || (extent.baseOffset() < archive.start()
+            && nowMs - extent.stored().createdMs() > repackAgeMs);
   }
 
   /// Whether an extent keeps an object from being deleted.
@@ -118,7 +126,8 @@ record RewritePlanner(Archive catalog, Predicate<Extent> isLost, Set<StoredObjec
     return Optional.empty();
   }
 
-  private Optional<Job> merge(LogPositions log, PartitionArchive archive, RewriteProgress progress) {
+  private Optional<Job> merge(
+      LogPositions log, PartitionArchive archive, RewriteProgress progress) {
     List<Extent> extents = archive.extents();
     long smallBytes = TopicPolicy.extentBytes(log.config(), archive) / MIN_MERGED;
     long spanMs = TopicPolicy.extentMs(log.config());
@@ -159,10 +168,11 @@ record RewritePlanner(Archive catalog, Predicate<Extent> isLost, Set<StoredObjec
     return first.firstTimestamp() < 0 ? 0 : last.maxTimestamp() - first.firstTimestamp();
   }
 
-
-  private static Job rewrite(LogPositions log, PartitionArchive archive, List<Extent> run, RewriteProgress progress) {
+  private static Job rewrite(
+      LogPositions log, PartitionArchive archive, List<Extent> run, RewriteProgress progress) {
     long base = run.getFirst().baseOffset();
-    long sameFrom = Math.max(archive.start(), Math.max(log.startOffset(), archive.restored().end()));
+    long sameFrom =
+        Math.max(archive.start(), Math.max(log.startOffset(), archive.restored().end()));
     boolean isLocal =
         base >= sameFrom
             && base >= progress.differsBelow()
@@ -175,11 +185,13 @@ record RewritePlanner(Archive catalog, Predicate<Extent> isLost, Set<StoredObjec
   }
 
   /// Begins the replacement of a compacted log if one is due, and none is under way.
-  private RewriteProgress withReplacement(UploadTarget target, PartitionArchive archive, RewriteProgress progress) {
+  private RewriteProgress withReplacement(
+      UploadTarget target, PartitionArchive archive, RewriteProgress progress) {
     if (progress.replacedTo() >= 0 && progress.replacedTo() < archive.end()) {
       return progress;
     }
-    boolean isDue = delaysTiering(target, archive, progress) || isOutdated(archive, target.log().sizeInBytes());
+    boolean isDue =
+        delaysTiering(target, archive, progress) || isOutdated(archive, target.log().sizeInBytes());
     return progress.beginningAt(isDue ? archive.start() : -1, target.log().compactedTo());
   }
 
@@ -215,13 +227,13 @@ record RewritePlanner(Archive catalog, Predicate<Extent> isLost, Set<StoredObjec
   /// Whether the extents may have records that compaction has removed from the log.
   private static boolean followsCompaction(LogPositions log, PartitionArchive archive) {
     return !archive.isTiered()
-        && (log.config().retention().isCompacting()
-            || log.compactedTo() > archive.start());
+        && (log.config().retention().isCompacting() || log.compactedTo() > archive.start());
   }
 
   /// Whether a partition that was compacted has to be uploaded again before it is tiered. Otherwise
   /// clients would read removed records from the store.
-  static boolean delaysTiering(UploadTarget target, PartitionArchive archive, RewriteProgress progress) {
+  static boolean delaysTiering(
+      UploadTarget target, PartitionArchive archive, RewriteProgress progress) {
     return target.policy().isTiered()
         && !archive.extents().isEmpty()
         && followsCompaction(target.log(), archive)

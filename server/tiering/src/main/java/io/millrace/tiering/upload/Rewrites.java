@@ -93,7 +93,10 @@ final class Rewrites {
       State state = stateOf(led);
       state.progress = merge.progress();
       // Compaction must not remove a tombstone after its value was uploaded again.
-      led.log().reshaping().holds().put(
+      led.log()
+          .reshaping()
+          .holds()
+          .put(
               "replacement",
               () -> {
                 long replacedTo = state.progress.replacedTo();
@@ -106,7 +109,8 @@ final class Rewrites {
   /// Notes a job that is committed.
   void noteDone(LedPartition led, Job job) {
     if (job.source() == Job.Source.COMPACTED) {
-      stateOf(led).progress = progressOf(led).afterReplacing(job, Leadership.of(led).archiveIn(context.archive()));
+      stateOf(led).progress =
+          progressOf(led).afterReplacing(job, Leadership.of(led).archiveIn(context.archive()));
     }
   }
 
@@ -157,5 +161,4 @@ final class Rewrites {
       }
     }
   }
-
 }

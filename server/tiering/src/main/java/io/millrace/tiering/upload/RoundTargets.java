@@ -29,7 +29,10 @@ record RoundTargets(List<Led> partitions, boolean includesAll) {
         int index = each.getKey();
         int epoch = each.getValue().leaderEpoch();
         Optional<LedPartition> led =
-            context.partitions().find(topic.id(), index).filter(found -> found.leaderEpoch() == epoch);
+            context
+                .partitions()
+                .find(topic.id(), index)
+                .filter(found -> found.leaderEpoch() == epoch);
         boolean isCurrent = false;
         if (led.isPresent()) {
           UploadTarget target = UploadTarget.of(led.get(), policy, nowMs);
@@ -37,7 +40,8 @@ record RoundTargets(List<Led> partitions, boolean includesAll) {
           isCurrent = target.isCurrent();
         }
         boolean isNew =
-            led.isEmpty() && opened.topic(topic.id()).map(known -> known.partition(index)).isEmpty();
+            led.isEmpty()
+                && opened.topic(topic.id()).map(known -> known.partition(index)).isEmpty();
         if (!isNew && !isCurrent && image.archive().of(topic.id(), index).coveredEpoch() == epoch) {
           includesAll = false;
         }

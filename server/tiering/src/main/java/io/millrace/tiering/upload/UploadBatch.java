@@ -1,11 +1,11 @@
 package io.millrace.tiering.upload;
-import io.millrace.replication.LedPartition;
 
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
+import io.millrace.replication.LedPartition;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
@@ -65,7 +65,8 @@ final class UploadBatch implements AutoCloseable {
       @Nullable ExtentIndex index,
       ObjectWriter object) {}
 
-  UploadBatch(UploadContext context, Reports reports, Pace pace, Window window) throws StoreFailure {
+  UploadBatch(UploadContext context, Reports reports, Pace pace, Window window)
+      throws StoreFailure {
     this.context = context;
     this.reports = reports;
     this.parts = new Parts(context.host(), context.buckets().own(), pace, window);
@@ -78,7 +79,8 @@ final class UploadBatch implements AutoCloseable {
   }
 
   /// Writes an extent. After any exception but a [StoreFailure], the batch can go on without it.
-  void add(LedPartition led, Job job, PartitionArchive archive) throws IOException, InterruptedException {
+  void add(LedPartition led, Job job, PartitionArchive archive)
+      throws IOException, InterruptedException {
     if (job.source() == Job.Source.VERBATIM) {
       addCopy(Leadership.of(led).change(), archive.extents().get(archive.indexOf(job.from())));
       return;
@@ -94,7 +96,9 @@ final class UploadBatch implements AutoCloseable {
       copyExtents(job, archive, writer);
     } else {
       end =
-          copyLog(log, job,
+          copyLog(
+              log,
+              job,
               job.source() == Job.Source.APPEND
                   ? Math.min(fullBytes, window.commitBytes())
                   : MAX_EXTENT_BYTES,
@@ -179,7 +183,8 @@ final class UploadBatch implements AutoCloseable {
       return extent.isEmpty()
           ? Optional.empty()
           : Optional.of(
-              context.downloads()
+              context
+                  .downloads()
                   .await(
                       INDEX_WAIT,
                       // Only a job without local producers takes the stand-in for a lost index.
@@ -198,8 +203,7 @@ final class UploadBatch implements AutoCloseable {
           "Uploads of {} go on with the producer state of its local log: {}",
           led.name(),
           e.getMessage());
-      return led
-          .log()
+      return led.log()
           .reshaping()
           .producersAt(job.from())
           .map(producers -> new ExtentIndex(List.of(), List.of(), producers));
@@ -229,7 +233,8 @@ final class UploadBatch implements AutoCloseable {
   }
 
   /// Returns the offset up to which the log is copied.
-  private long copyLog(PartitionLog log, Job job, long maxBytes, ExtentWriter writer) throws IOException, InterruptedException {
+  private long copyLog(PartitionLog log, Job job, long maxBytes, ExtentWriter writer)
+      throws IOException, InterruptedException {
     while (writer.nextOffset() < job.to()) {
       if (writer.bytes() >= maxBytes) {
         return writer.nextOffset();

@@ -17,7 +17,6 @@ record UploadPlanner(Archive catalog, boolean hasBackup, boolean isOwnershipInFo
   /// has to skip them too.
   private static final long OFFSET_SLACK = 10_000_000;
 
-
   /// The next extent of new records; empty if the archive has reached the target.
   Optional<Job> nextAppend(UploadTarget target) {
     long from = target.archiveIn(catalog).end();
@@ -35,15 +34,23 @@ record UploadPlanner(Archive catalog, boolean hasBackup, boolean isOwnershipInFo
       return Optional.empty();
     }
     int epoch = target.leadership().leaderEpoch();
-    boolean resumes = target.policy().followsLog() && archive.completeMs() != PartitionArchive.FOLLOWS_LOG;
+    boolean resumes =
+        target.policy().followsLog() && archive.completeMs() != PartitionArchive.FOLLOWS_LOG;
     return resumes || archive.coveredEpoch() != epoch
-        ? Optional.of(target.leadership().change().coveredEpoch(epoch).completeMs(resumes ? PartitionArchive.FOLLOWS_LOG : -1).build())
+        ? Optional.of(
+            target
+                .leadership()
+                .change()
+                .coveredEpoch(epoch)
+                .completeMs(resumes ? PartitionArchive.FOLLOWS_LOG : -1)
+                .build())
         : Optional.empty();
   }
 
   /// The change that needs no store: retention, a switch of tiering, or the loss of records in an
   /// unclean election. Empty if there is none.
-  Optional<PartitionArchiveRecord> boundsChange(UploadTarget target, RewriteProgress progress, long nowMs) {
+  Optional<PartitionArchiveRecord> boundsChange(
+      UploadTarget target, RewriteProgress progress, long nowMs) {
     LogPositions log = target.log();
     TopicPolicy policy = target.policy();
     PartitionArchive archive = target.archiveIn(catalog);
@@ -51,7 +58,10 @@ record UploadPlanner(Archive catalog, boolean hasBackup, boolean isOwnershipInFo
     boolean isTiered =
         (policy.isTiered() && mayTier) || (archive.isTiered() && needsStore(target, archive));
     PartitionArchiveRecord.Builder change =
-        target.leadership().change().mode(isTiered ? PartitionArchive.TIERED : PartitionArchive.BACKUP);
+        target
+            .leadership()
+            .change()
+            .mode(isTiered ? PartitionArchive.TIERED : PartitionArchive.BACKUP);
     if (hasBackup && !policy.followsLog() && isOwnershipInForce) {
       change.completeMs(policy.isBackedUp() ? catalog.completeMsOf(archive) : 0);
     }
@@ -111,5 +121,4 @@ record UploadPlanner(Archive catalog, boolean hasBackup, boolean isOwnershipInFo
     }
     return Math.max(start, log.startOffset());
   }
-
 }

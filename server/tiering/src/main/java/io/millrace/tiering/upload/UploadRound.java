@@ -16,7 +16,12 @@ import java.util.function.Function;
 
 /// The steps of one round. Each asks a planner with the newest catalog, and hands the jobs to the
 /// [Uploader] or the records to the controller. [Archiver] has the order of the steps.
-record UploadRound(UploadContext context, Reports reports, Rewrites rewrites, Uploader uploader, RoundTargets targets) {
+record UploadRound(
+    UploadContext context,
+    Reports reports,
+    Rewrites rewrites,
+    Uploader uploader,
+    RoundTargets targets) {
   /// Commits the changes that need no store, such as retention.
   void commitBounds(long nowMs) throws IOException, InterruptedException {
     UploadPlanner planner = context.planner();
@@ -26,7 +31,8 @@ record UploadRound(UploadContext context, Reports reports, Rewrites rewrites, Up
           planner.boundsChange(each.target(), rewrites.progressOf(each.led()), nowMs);
       if (change.isPresent()) {
         PartitionArchive before = each.target().archiveIn(planner.catalog());
-        new LogLosses(context).beforeChange(each.led(), each.target().policy(), before, change.get());
+        new LogLosses(context)
+            .beforeChange(each.led(), each.target().policy(), before, change.get());
         changes.add(change.get());
       }
     }
@@ -46,7 +52,8 @@ record UploadRound(UploadContext context, Reports reports, Rewrites rewrites, Up
     int limit = context.settings().broker().get().get(BrokerKeys.REMOTE_LOG_MAX_EXTENTS);
     UploadPlanner planner = context.planner();
     List<Uploader.Upload> uploads = plan(each -> planner.nextAppend(each.target()));
-    if (uploads.size() > limit - context.archive().extents() && rewriteOnce(Rewrite.TIGHT_MERGE, end)) {
+    if (uploads.size() > limit - context.archive().extents()
+        && rewriteOnce(Rewrite.TIGHT_MERGE, end)) {
       return true;
     }
     int room = limit - context.archive().extents();
@@ -80,19 +87,25 @@ record UploadRound(UploadContext context, Reports reports, Rewrites rewrites, Up
     uploader.moveDeleted();
   }
 
-  private enum Rewrite { MERGE, TIGHT_MERGE, MOVE }
+  private enum Rewrite {
+    MERGE,
+    TIGHT_MERGE,
+    MOVE
+  }
 
   /// Runs one job for each partition that has one. Returns whether there was any.
   private boolean rewriteOnce(Rewrite kind, Deadline end) throws IOException, InterruptedException {
     RewritePlanner planner = rewrites.planner(context.archive());
     return uploader.run(
-        plan(each -> rewrites.isPaused(each.led()) ? Optional.empty() : next(kind, planner, each)), end);
+        plan(each -> rewrites.isPaused(each.led()) ? Optional.empty() : next(kind, planner, each)),
+        end);
   }
 
   private Optional<Job> next(Rewrite kind, RewritePlanner planner, RoundTargets.Led partition) {
     RewriteProgress progress = rewrites.progressOf(partition.led());
     return switch (kind) {
-      case MERGE -> rewrites.adopt(partition.led(), planner.nextMerge(partition.target(), progress));
+      case MERGE ->
+          rewrites.adopt(partition.led(), planner.nextMerge(partition.target(), progress));
       case TIGHT_MERGE -> planner.nextTightMerge(partition.target(), progress);
       case MOVE -> planner.nextMove(partition.target(), progress);
     };
@@ -106,7 +119,8 @@ record UploadRound(UploadContext context, Reports reports, Rewrites rewrites, Up
       }
     }
     // If the time runs out, other partitions come first in the next round.
-    Collections.rotate(uploads, uploads.isEmpty() ? 0 : context.host().entropy().nextInt(uploads.size()));
+    Collections.rotate(
+        uploads, uploads.isEmpty() ? 0 : context.host().entropy().nextInt(uploads.size()));
     return uploads;
   }
 }

@@ -8,7 +8,12 @@ import io.millrace.replication.LedPartition;
 ///
 /// @param endOffset the offset up to which the round uploads
 /// @param isCurrent whether the high watermark was as high as any that a client has seen
-record UploadTarget(Leadership leadership, TopicPolicy policy, LogPositions log, long endOffset, boolean isCurrent) {
+record UploadTarget(
+    Leadership leadership,
+    TopicPolicy policy,
+    LogPositions log,
+    long endOffset,
+    boolean isCurrent) {
   static UploadTarget of(LedPartition led, TopicPolicy policy, long nowMs) {
     boolean isCurrent = led.isHighWatermarkCurrent();
     long committed = led.highWatermark();

@@ -85,7 +85,8 @@ final class Uploader {
           count++) {
         for (; ahead < Math.min(uploads.size(), count + INDEXES_AHEAD); ahead++) {
           Upload later = uploads.get(ahead);
-          UploadBatch.extentBefore(later.job, later.archiveIn(catalog)).ifPresent(context.downloads()::prefetchIndex);
+          UploadBatch.extentBefore(later.job, later.archiveIn(catalog))
+              .ifPresent(context.downloads()::prefetchIndex);
         }
         if (tryAdd(batch, uploads.get(count), catalog)) {
           written.add(uploads.get(count));
@@ -116,7 +117,9 @@ final class Uploader {
     } catch (StoreFailure | Catalog.Refused e) {
       throw e;
     } catch (IOException e) {
-      String reason = "%s cannot be uploaded from offset %d: %s".formatted(led.name(), job.from(), e.getMessage());
+      String reason =
+          "%s cannot be uploaded from offset %d: %s"
+              .formatted(led.name(), job.from(), e.getMessage());
       failed.add(led);
       if (job.source() == Job.Source.APPEND) {
         problem = led.isClosed() ? problem : reason;

@@ -1,23 +1,17 @@
 package io.millrace.tiering.upload;
 
-
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.TopicConfigs;
-import io.millrace.metadata.record.ArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.LogConfig;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Optional;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
 
 /// A partition for the planners, of which each record takes [#RECORD_BYTES]. Tests set its fields.
 final class PlannedPartition implements LogPositions {
@@ -44,8 +38,13 @@ final class PlannedPartition implements LogPositions {
   /// Appends extents of ten records to the log and the catalog. An offset is also its timestamp.
   void upload(int extents) {
     for (int i = 0; i < extents; i++, end += 10) {
-      StoredObject object = StoredObject.builder().archive(catalog.state().id()).number(end).build();
-      commit(LEADERSHIP.change().extents(List.of(
+      StoredObject object =
+          StoredObject.builder().archive(catalog.state().id()).number(end).build();
+      commit(
+          LEADERSHIP
+              .change()
+              .extents(
+                  List.of(
                       Extent.builder()
                           .baseOffset(end)
                           .endOffset(end + 10)
@@ -54,7 +53,8 @@ final class PlannedPartition implements LogPositions {
                           .maxTimestamp(end + 9)
                           .maxCommitMs(-1)
                           .stored(object)
-                          .build())).build());
+                          .build()))
+              .build());
     }
   }
 
@@ -73,27 +73,42 @@ final class PlannedPartition implements LogPositions {
 
   UploadTarget target() {
     TopicPolicy policy =
-        new TopicPolicy(TopicConfigs.effective(BrokerConfigs.read(Map.of()), settings), isBackedUp, isTiered);
+        new TopicPolicy(
+            TopicConfigs.effective(BrokerConfigs.read(Map.of()), settings), isBackedUp, isTiered);
     return new UploadTarget(LEADERSHIP, policy, this, end, isCurrent);
   }
 
   @Override
   public LogConfig config() {
     LogConfig usual = LogConfig.DEFAULTS;
-    return new LogConfig(usual.segments(), retention, usual.compaction(), usual.flushing(), usual.batches(), usual.timestamps());
+    return new LogConfig(
+        usual.segments(),
+        retention,
+        usual.compaction(),
+        usual.flushing(),
+        usual.batches(),
+        usual.timestamps());
   }
 
   @Override
-  public long startOffset() { return start; }
+  public long startOffset() {
+    return start;
+  }
 
   @Override
-  public long endOffset() { return end; }
+  public long endOffset() {
+    return end;
+  }
 
   @Override
-  public long compactedTo() { return compactedTo; }
+  public long compactedTo() {
+    return compactedTo;
+  }
 
   @Override
-  public long sizeInBytes() { return bytesBetween(start, end) - removedBytes; }
+  public long sizeInBytes() {
+    return bytesBetween(start, end) - removedBytes;
+  }
 
   @Override
   public long bytesBetween(long from, long to) {
@@ -101,8 +116,12 @@ final class PlannedPartition implements LogPositions {
   }
 
   @Override
-  public boolean hasEndOf(Extent extent) { return extent.endOffset() <= Math.min(end, divergesAt); }
+  public boolean hasEndOf(Extent extent) {
+    return extent.endOffset() <= Math.min(end, divergesAt);
+  }
 
   @Override
-  public boolean isOnAllDisks(long offset) { return isOnAllDisks; }
+  public boolean isOnAllDisks(long offset) {
+    return isOnAllDisks;
+  }
 }

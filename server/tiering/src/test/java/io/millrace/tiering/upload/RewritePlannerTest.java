@@ -2,20 +2,10 @@ package io.millrace.tiering.upload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.archive.Archive;
-import io.millrace.metadata.archive.PartitionArchive;
-import io.millrace.metadata.config.BrokerConfigs;
-import io.millrace.metadata.config.TopicConfigs;
-import io.millrace.metadata.record.ArchiveRecord;
-import io.millrace.metadata.record.PartitionArchiveRecord;
-import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
-import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.LogConfig;
-import java.util.List;
-import java.util.Map;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -30,7 +20,8 @@ class RewritePlannerTest {
   private long nowMs;
 
   private RewritePlanner planner() {
-    return new RewritePlanner(partition.catalog, each -> lost.contains(each.baseOffset()), toEmpty, REPACK_AGE_MS, nowMs);
+    return new RewritePlanner(
+        partition.catalog, each -> lost.contains(each.baseOffset()), toEmpty, REPACK_AGE_MS, nowMs);
   }
 
   private Optional<Job> nextMerge() {
@@ -53,7 +44,8 @@ class RewritePlannerTest {
   void eightSmallExtentsAreMergedAndFewerOnlyInAFullCatalog() {
     partition.upload(7);
     assertThat(nextMerge()).isEmpty();
-    assertThat(planner().nextTightMerge(partition.target(), progress)).contains(new Job(Job.Source.COPY, 0, 70, 70_000));
+    assertThat(planner().nextTightMerge(partition.target(), progress))
+        .contains(new Job(Job.Source.COPY, 0, 70, 70_000));
 
     partition.upload(1);
     assertThat(nextMerge()).contains(new Job(Job.Source.COPY, 0, 80, 80_000));
@@ -92,7 +84,8 @@ class RewritePlannerTest {
 
     assertThat(job).isEqualTo(new Job(Job.Source.COMPACTED, 0, 70, 70_000));
     assertThat(progress.replacedTo()).isZero();
-    assertThat(progress.afterReplacing(job, partition.archive())).isEqualTo(new RewriteProgress(-1, 70, 70, 0));
+    assertThat(progress.afterReplacing(job, partition.archive()))
+        .isEqualTo(new RewriteProgress(-1, 70, 70, 0));
   }
 
   @Test

@@ -2,22 +2,9 @@ package io.millrace.tiering.upload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
-import io.millrace.metadata.config.BrokerConfigs;
-import io.millrace.metadata.config.TopicConfigs;
-import io.millrace.metadata.record.ArchiveRecord;
-import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
-import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
-import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.LogConfig;
-import java.util.List;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class UploadPlannerTest {
@@ -43,7 +30,8 @@ class UploadPlannerTest {
     assertThat(planner().boundsChange(partition.target(), RewriteProgress.NONE, 0)).isEmpty();
 
     partition.end = 25;
-    assertThat(planner().nextAppend(partition.target())).contains(new Job(Job.Source.APPEND, 20, 25, 5_000));
+    assertThat(planner().nextAppend(partition.target()))
+        .contains(new Job(Job.Source.APPEND, 20, 25, 5_000));
   }
 
   @Test

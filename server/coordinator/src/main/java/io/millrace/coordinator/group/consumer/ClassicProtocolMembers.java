@@ -1,15 +1,15 @@
 package io.millrace.coordinator.group.consumer;
-import io.millrace.coordinator.group.assignor.Assignment;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
+import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.embedded.Bytes;
 import io.millrace.coordinator.group.embedded.EmbeddedProtocol;
 import io.millrace.coordinator.group.embedded.ProtocolSupport;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.membership.MemberState;
 import io.millrace.coordinator.group.membership.TargetAssignments;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue.ClassicMemberMetadata;

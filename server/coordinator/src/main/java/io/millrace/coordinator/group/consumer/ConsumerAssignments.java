@@ -1,10 +1,9 @@
 package io.millrace.coordinator.group.consumer;
-import io.millrace.coordinator.group.membership.PartitionProtocol;
 
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.GroupContext;
-import io.millrace.coordinator.group.membership.AssignmentProtocol;
+import io.millrace.coordinator.group.membership.PartitionProtocol;
 import io.millrace.coordinator.group.membership.TargetAssignments;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.millrace.coordinator.group.consumer;
-import io.millrace.coordinator.group.membership.EpochGroup;
 
 import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.Group;
+import io.millrace.coordinator.group.membership.EpochGroup;
 import io.millrace.coordinator.group.membership.MemberAssignment;
 import io.millrace.coordinator.group.membership.Membership;
 import io.millrace.coordinator.group.membership.Target;
@@ -71,15 +71,14 @@ public record ConsumerGroup(
     implements Group, EpochGroup<ConsumerGroup, Assignment>, Membership {
   private static final Target<Assignment> NO_TARGET = Target.none(0, Assignment.EMPTY);
 
-
   /// A group without records. The first member takes it to epoch 2, as in Kafka.
   static ConsumerGroup empty(String id) {
     return new ConsumerGroup(
         id, 1, 0, false, TreePMap.empty(), NO_TARGET, TreePMap.empty(), MemberIndex.EMPTY);
   }
 
-  @Override public
-  @Nullable ConsumerGroup with(StateRecord record) {
+  @Override
+  public @Nullable ConsumerGroup with(StateRecord record) {
     ApiMessage value = record.value();
     return switch ((CoordinatorKey) record.key()) {
       case ConsumerGroupMetadataKey _ -> withEpoch((@Nullable ConsumerGroupMetadataValue) value);
@@ -193,10 +192,12 @@ public record ConsumerGroup(
 
   private ConsumerGroup withTarget(
       String memberId, @Nullable ConsumerGroupTargetAssignmentMemberValue value) {
-    return with(target.with(memberId, value == null ? null : ConsumerRecords.assignment(value), ConsumerSizes::of));
-}
+    return with(
+        target.with(
+            memberId, value == null ? null : ConsumerRecords.assignment(value), ConsumerSizes::of));
+  }
 
-private ConsumerGroup with(Target<Assignment> newTarget) {
+  private ConsumerGroup with(Target<Assignment> newTarget) {
     return new ConsumerGroup(
         id, epoch, metadataHash, hasPartitionMetadata, members, newTarget, regexes, index);
   }

@@ -1,12 +1,11 @@
 package io.millrace.coordinator.group.consumer;
-import io.millrace.coordinator.group.assignor.Assignment;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.StateBudget;
 import io.millrace.coordinator.StateRecord;
+import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.GroupContext;
@@ -15,6 +14,7 @@ import io.millrace.coordinator.group.context.Groups;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Rebalances.Reason;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.membership.MemberState;
 import io.millrace.coordinator.group.membership.TargetAssignments;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataKey;

@@ -1,5 +1,4 @@
 package io.millrace.coordinator.group.consumer;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.BatchLimit;
 import io.millrace.coordinator.Decision;
@@ -9,6 +8,7 @@ import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.membership.MemberState;
 import io.millrace.coordinator.group.membership.TargetAssignments;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataValue;
@@ -172,7 +172,8 @@ final class ConsumerHeartbeat {
     return problem == null ? null : new Refusal(ErrorCode.INVALID_REGULAR_EXPRESSION, problem);
   }
 
-  private ConsumerMember findOrAdd(GroupDraft<ConsumerGroup> draft, String memberId, boolean isJoining) {
+  private ConsumerMember findOrAdd(
+      GroupDraft<ConsumerGroup> draft, String memberId, boolean isJoining) {
     String instanceId = request.instanceId();
     ConsumerMember known = instanceId == null ? null : draft.group().staticMember(instanceId);
     if (known != null) {

@@ -1,10 +1,10 @@
 package io.millrace.coordinator.group.consumer;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.membership.MemberAssignment;
 import io.millrace.coordinator.group.membership.OwnedPartitions;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
@@ -53,7 +53,8 @@ final class ConsumerLeave {
 
   /// Records that a static member has left and is expected back within its session timeout. It
   /// keeps its partitions.
-  private GroupDraft<ConsumerGroup> leaveTemporarily(GroupDraft<ConsumerGroup> draft, ConsumerMember member) {
+  private GroupDraft<ConsumerGroup> leaveTemporarily(
+      GroupDraft<ConsumerGroup> draft, ConsumerMember member) {
     String groupId = draft.group().id();
     MemberAssignment left =
         new MemberAssignment(

@@ -1,5 +1,4 @@
 package io.millrace.coordinator.group.consumer;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.assignor.Assignment;
@@ -7,8 +6,8 @@ import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
-import io.millrace.coordinator.group.context.Rebalances.Departure;
 import io.millrace.coordinator.group.context.SubscribedTopics;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.membership.MemberAssignment;
 import io.millrace.coordinator.group.membership.MemberState;
 import io.millrace.coordinator.group.membership.Reconciliation;
@@ -71,7 +70,11 @@ final class ConsumerRebalance {
   /// Writes the changes of a member, and a new epoch of the group if the assignment depends on
   /// them.
   void update(
-      GroupDraft<ConsumerGroup> draft, ConsumerMember before, ConsumerMember updated, Caller caller, Now now) {
+      GroupDraft<ConsumerGroup> draft,
+      ConsumerMember before,
+      ConsumerMember updated,
+      Caller caller,
+      Now now) {
     String groupId = draft.group().id();
     ConsumerGroup group = draft.group();
     boolean isNew = group.member(updated.id()) == null;
@@ -101,7 +104,8 @@ final class ConsumerRebalance {
   }
 
   /// Replaces a static member that rejoins with a new member id, and keeps its partitions.
-  static ConsumerMember replaceStatic(GroupDraft<ConsumerGroup> draft, ConsumerMember old, String newId) {
+  static ConsumerMember replaceStatic(
+      GroupDraft<ConsumerGroup> draft, ConsumerMember old, String newId) {
     String groupId = draft.group().id();
     Assignment target = draft.group().targetOf(old.id());
     MemberAssignment current = old.current().withEpochs(0, 0);
@@ -114,10 +118,16 @@ final class ConsumerRebalance {
 
   /// Remembers that a member is gone, and why.
   void note(ConsumerGroup group, ConsumerMember member, Cause cause, Now now) {
-    context.noteDeparture(group.id(), member.id(), member.metadata().clientId(), member.metadata().clientHost(), cause, now);
-}
+    context.noteDeparture(
+        group.id(),
+        member.id(),
+        member.metadata().clientId(),
+        member.metadata().clientHost(),
+        cause,
+        now);
+  }
 
-/// Bumps the group epoch if `news` is set, if the group's topics have changed, or if members were
+  /// Bumps the group epoch if `news` is set, if the group's topics have changed, or if members were
   /// waiting for a higher record size limit and it has been raised.
   ///
   /// @param news why the group needs a new assignment; null if only its topics may have changed

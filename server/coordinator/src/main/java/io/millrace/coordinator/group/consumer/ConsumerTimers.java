@@ -1,10 +1,9 @@
 package io.millrace.coordinator.group.consumer;
-import io.millrace.coordinator.group.membership.EpochTimers;
 
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Rebalances.Reason;
 import io.millrace.coordinator.group.context.Timeouts;
-import java.time.Duration;
+import io.millrace.coordinator.group.membership.EpochTimers;
 import java.util.TreeSet;
 
 /// Sets and cancels the timeouts of consumer groups: for heartbeats and revocations, and for the
@@ -16,7 +15,7 @@ final class ConsumerTimers {
   }
 
   private final Timeouts<ConsumerTimeout> timeouts;
-private final EpochTimers<ConsumerTimeout> shared;
+  private final EpochTimers<ConsumerTimeout> shared;
   private final ConsumerSettings settings;
 
   /// The members of the classic protocol that have been told to rejoin, by the names of their
@@ -25,7 +24,7 @@ private final EpochTimers<ConsumerTimeout> shared;
 
   ConsumerTimers(Timeouts<ConsumerTimeout> timeouts, ConsumerSettings settings) {
     this.timeouts = timeouts;
-this.shared = new EpochTimers<>(timeouts, "consumer");
+    this.shared = new EpochTimers<>(timeouts, "consumer");
     this.settings = settings;
   }
 
@@ -43,16 +42,14 @@ this.shared = new EpochTimers<>(timeouts, "consumer");
 
   /// Removes a member whose subscription is missing in the log, so that it rejoins.
   void expireNow(String groupId, ConsumerMember member) {
-    awaitSession(
-        groupId,
-        member,
-        0,
-        new Reason(Cause.OTHER, "has no subscription in the log"));
+    awaitSession(groupId, member, 0, new Reason(Cause.OTHER, "has no subscription in the log"));
   }
 
   /// Expects a member to revoke partitions within its rebalance timeout.
   void awaitRevocation(String groupId, ConsumerMember member) {
-    shared.awaitRevocation(groupId, member.id(),
+    shared.awaitRevocation(
+        groupId,
+        member.id(),
         member.metadata().rebalanceTimeoutMs(),
         new ConsumerTimeout.Revocation(groupId, member.id(), member.epoch()));
   }
@@ -112,12 +109,14 @@ this.shared = new EpochTimers<>(timeouts, "consumer");
   }
 
   private void awaitSession(String groupId, ConsumerMember member, int timeoutMs, Reason failure) {
-    shared.awaitHeartbeat(groupId, member.id(), timeoutMs, new ConsumerTimeout.Member(groupId, member.id(), failure));
+    shared.awaitHeartbeat(
+        groupId, member.id(), timeoutMs, new ConsumerTimeout.Member(groupId, member.id(), failure));
   }
 
   private void set(
       Kind kind, String groupId, ConsumerMember member, int timeoutMs, Reason failure) {
-    shared.set(name(kind, groupId, member.id()),
+    shared.set(
+        name(kind, groupId, member.id()),
         timeoutMs,
         new ConsumerTimeout.Member(groupId, member.id(), failure));
   }

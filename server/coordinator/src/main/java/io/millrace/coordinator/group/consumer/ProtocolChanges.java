@@ -1,9 +1,9 @@
 package io.millrace.coordinator.group.consumer;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import org.jspecify.annotations.Nullable;
 
 /// Converts a group between the classic and the consumer protocol (KIP-848) while it has members.
@@ -21,5 +21,6 @@ public interface ProtocolChanges {
   ///
   /// @param written the group as stored in the log
   /// @param next the group after the pending membership change
-  @Nullable GroupDraft<ConsumerGroup> toClassicGroup(ConsumerGroup written, ConsumerGroup next, Now now);
+  @Nullable GroupDraft<ConsumerGroup> toClassicGroup(
+      ConsumerGroup written, ConsumerGroup next, Now now);
 }

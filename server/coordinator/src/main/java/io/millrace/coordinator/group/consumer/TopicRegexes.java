@@ -1,10 +1,10 @@
 package io.millrace.coordinator.group.consumer;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.millrace.coordinator.ClientRegex;
 import io.millrace.coordinator.group.context.GroupContext;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.record.ConsumerGroupRegularExpressionValue;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
@@ -65,7 +65,11 @@ final class TopicRegexes {
   /// @param sees which topics the member is authorized to describe; the others are left out, as in
   ///   Kafka
   boolean resolve(
-      GroupDraft<ConsumerGroup> draft, String before, String after, Predicate<String> sees, long wallMs) {
+      GroupDraft<ConsumerGroup> draft,
+      String before,
+      String after,
+      Predicate<String> sees,
+      long wallMs) {
     if (!after.isEmpty() && !draft.group().regexes().containsKey(after)) {
       draft.cut();
       draft.write(ConsumerRecords.regex(draft.group().id(), after, resolve(after, sees, wallMs)));

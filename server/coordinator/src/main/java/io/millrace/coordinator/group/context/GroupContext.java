@@ -1,9 +1,9 @@
 package io.millrace.coordinator.group.context;
-import io.millrace.coordinator.Now;
 
 import io.millrace.coordinator.Answers;
 import io.millrace.coordinator.BatchLimit;
 import io.millrace.coordinator.Computations;
+import io.millrace.coordinator.Now;
 import io.millrace.coordinator.StateBudget;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
@@ -35,8 +35,17 @@ public record GroupContext<T>(
   }
 
   /// Remembers that a member is gone, and why.
-  public void noteDeparture(String groupId, String memberId, String clientId, String clientHost, Rebalances.Cause cause, Now now) {
-    groups.rebalances().note(groupId, new Rebalances.Departure(memberId, clientId, clientHost, cause, now.wallMs()));
+  public void noteDeparture(
+      String groupId,
+      String memberId,
+      String clientId,
+      String clientHost,
+      Rebalances.Cause cause,
+      Now now) {
+    groups
+        .rebalances()
+        .note(
+            groupId, new Rebalances.Departure(memberId, clientId, clientHost, cause, now.wallMs()));
   }
 
   /// How many bytes the keys and values of one decision may take.

@@ -1,7 +1,6 @@
 package io.millrace.coordinator.group.membership;
 
 import io.millrace.coordinator.StateRecord;
-import io.millrace.coordinator.group.assignor.Assignment;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 

@@ -2,12 +2,12 @@ package io.millrace.coordinator.group.membership;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.StateRecord;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 
-/// A working copy of a group while a command is decided. It collects the records to write,
-/// the group as they change it, and the resulting soft state changes. All of that takes effect when
-/// the records are applied, or not at all.
+/// A working copy of a group while a command is decided. It collects the records to write, the
+/// group as they change it, and the resulting soft state changes. All of that takes effect when the
+/// records are applied, or not at all.
 public final class GroupDraft<G extends EpochGroup<G, ?>> {
   private final List<StateRecord> records = new ArrayList<>();
   private final List<Integer> cuts = new ArrayList<>();

@@ -1,10 +1,10 @@
 package io.millrace.coordinator.group.membership;
 
-import org.jspecify.annotations.Nullable;
 import io.millrace.coordinator.group.assignor.Assignment;
-import java.util.TreeMap;
-import java.util.SortedMap;
 import io.millrace.coordinator.group.context.RecordSizes;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A type of group whose members are assigned partitions.
 public interface PartitionProtocol<G> extends AssignmentProtocol<G, Assignment> {
@@ -18,7 +18,8 @@ public interface PartitionProtocol<G> extends AssignmentProtocol<G, Assignment> 
   @Nullable String currentId(G before, G now, String memberId);
 
   @Override
-  default SortedMap<String, Assignment> ofPresentMembers(G before, G now, SortedMap<String, Assignment> targets) {
+  default SortedMap<String, Assignment> ofPresentMembers(
+      G before, G now, SortedMap<String, Assignment> targets) {
     TreeMap<String, Assignment> present = new TreeMap<>();
     targets.forEach(
         (memberId, target) -> {
@@ -32,7 +33,8 @@ public interface PartitionProtocol<G> extends AssignmentProtocol<G, Assignment> 
 
   /// The largest record is that of a member's partitions, with the epoch in which it got each.
   @Override
-  default int excessPartitions(String groupId, String memberId, Assignment target, long limitBytes) {
+  default int excessPartitions(
+      String groupId, String memberId, Assignment target, long limitBytes) {
     long bytes =
         RecordSizes.OVERHEAD
             + MEMBER_OVERHEAD

@@ -1,9 +1,9 @@
 package io.millrace.coordinator.group.membership;
 
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
-import java.util.function.ToLongFunction;
 
 /// The target assignment of a group. Immutable.
 ///
@@ -11,7 +11,8 @@ import java.util.function.ToLongFunction;
 /// @param computedMs when it was computed, in milliseconds since the Unix epoch; 0 if it never was
 /// @param heapBytes an estimate of the heap that the assignments take
 /// @param empty the assignment of a member that has none
-public record Target<A>(int epoch, long computedMs, PSortedMap<String, A> byMember, long heapBytes, A empty) {
+public record Target<A>(
+    int epoch, long computedMs, PSortedMap<String, A> byMember, long heapBytes, A empty) {
   /// The target of a group for which none was computed.
   public static <A> Target<A> none(int epoch, A empty) {
     return new Target<>(epoch, 0, TreePMap.empty(), 0, empty);
@@ -26,7 +27,9 @@ public record Target<A>(int epoch, long computedMs, PSortedMap<String, A> byMemb
   /// @param sizes returns the heap size of an assignment
   public Target<A> with(String memberId, @Nullable A assignment, ToLongFunction<A> sizes) {
     A before = byMember.get(memberId);
-    long growth = (assignment == null ? 0 : sizes.applyAsLong(assignment)) - (before == null ? 0 : sizes.applyAsLong(before));
+    long growth =
+        (assignment == null ? 0 : sizes.applyAsLong(assignment))
+            - (before == null ? 0 : sizes.applyAsLong(before));
     return new Target<>(
         epoch,
         computedMs,

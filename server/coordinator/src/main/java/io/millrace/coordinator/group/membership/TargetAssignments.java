@@ -1,15 +1,12 @@
 package io.millrace.coordinator.group.membership;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
 
 import io.millrace.coordinator.Now;
-import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.GroupContext;
-import io.millrace.coordinator.group.context.RecordSizes;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,9 +88,13 @@ public final class TargetAssignments<G extends EpochGroup<G, A>, A> {
     G group = draft.group();
     if (group.target().epoch() >= group.epoch()) {
       Overfull refused = overfull.get(group.id());
-      return refused == null ? new Update(Status.UP_TO_DATE) : new Update(Status.UP_TO_DATE, refused.partitions());
+      return refused == null
+          ? new Update(Status.UP_TO_DATE)
+          : new Update(Status.UP_TO_DATE, refused.partitions());
     }
-    return running.containsKey(group.id()) ? new Update(Status.COMPUTING) : compute(draft, source, false, now);
+    return running.containsKey(group.id())
+        ? new Update(Status.COMPUTING)
+        : compute(draft, source, false, now);
   }
 
   /// Creates the computation for a group.
@@ -102,7 +103,8 @@ public final class TargetAssignments<G extends EpochGroup<G, A>, A> {
     AssignmentProtocol.@Nullable Computation<G, A> computation(G group);
   }
 
-  private Update compute(GroupDraft<G> draft, Source<G, A> source, boolean followsDropped, Now now) {
+  private Update compute(
+      GroupDraft<G> draft, Source<G, A> source, boolean followsDropped, Now now) {
     G group = draft.group();
     long delayMs = delayMs(group, now);
     if (delayMs > 0) {

@@ -1,11 +1,10 @@
 package io.millrace.coordinator.group.share;
-import io.millrace.coordinator.group.membership.EpochGroup;
 
 import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.Group;
-import io.millrace.coordinator.group.membership.Membership;
+import io.millrace.coordinator.group.membership.EpochGroup;
 import io.millrace.coordinator.group.membership.Target;
 import io.millrace.coordinator.group.record.ShareGroupCurrentMemberAssignmentKey;
 import io.millrace.coordinator.group.record.ShareGroupCurrentMemberAssignmentValue;
@@ -19,7 +18,6 @@ import io.millrace.coordinator.group.record.ShareGroupTargetAssignmentMemberValu
 import io.millrace.coordinator.group.record.ShareGroupTargetAssignmentMetadataKey;
 import io.millrace.coordinator.group.record.ShareGroupTargetAssignmentMetadataValue;
 import io.millrace.protocol.ApiMessage;
-import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import java.util.Set;
@@ -50,8 +48,8 @@ public record ShareGroup(
     return new ShareGroup(id, 1, 0, TreePMap.empty(), 0, NO_TARGET, StatefulTopics.NONE);
   }
 
-  @Override public
-  @Nullable ShareGroup with(StateRecord record) {
+  @Override
+  public @Nullable ShareGroup with(StateRecord record) {
     ApiMessage key = record.key();
     ApiMessage value = record.value();
     if (key instanceof ShareGroupMetadataKey) {
@@ -108,9 +106,9 @@ public record ShareGroup(
 
   private ShareGroup withTarget(String memberId, @Nullable Assignment partitions) {
     return with(target.with(memberId, partitions, ShareMember::heapBytesOf));
-}
+  }
 
-/// Raises the epoch of a group whose own record was lost, so that the next epoch is new to all.
+  /// Raises the epoch of a group whose own record was lost, so that the next epoch is new to all.
   private ShareGroup with(Target<Assignment> next) {
     return new ShareGroup(
         id, Math.max(epoch, next.epoch()), metadataHash, members, memberBytes, next, topics);

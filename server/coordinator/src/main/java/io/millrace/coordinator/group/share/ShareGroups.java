@@ -1,5 +1,4 @@
 package io.millrace.coordinator.group.share;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Machine;
@@ -10,6 +9,7 @@ import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.GroupPart;
 import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.protocol.message.ShareGroupDescribeResponse;
 import io.millrace.protocol.message.ShareGroupHeartbeatRequest;

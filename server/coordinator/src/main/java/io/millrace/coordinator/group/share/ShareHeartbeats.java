@@ -1,14 +1,13 @@
 package io.millrace.coordinator.group.share;
-import io.millrace.coordinator.group.assignor.Assignment;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
+import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.coordinator.group.context.Refusal;
-import io.millrace.coordinator.group.context.Timeouts;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.membership.Target;
 import io.millrace.coordinator.group.record.ShareGroupMemberMetadataValue;
 import io.millrace.metadata.config.BrokerKeys;
@@ -16,7 +15,6 @@ import io.millrace.metadata.config.GroupKeys;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ShareGroupHeartbeatRequest;
 import io.millrace.protocol.message.ShareGroupHeartbeatResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -193,7 +191,8 @@ final class ShareHeartbeats {
   }
 
   /// Removes a member. Its locks end with its share sessions, not with its membership.
-  GroupDraft<ShareGroup> remove(ShareGroup group, String memberId, Rebalances.Cause cause, Now now) {
+  GroupDraft<ShareGroup> remove(
+      ShareGroup group, String memberId, Rebalances.Cause cause, Now now) {
     ShareGroupMemberMetadataValue member = group.memberOrNew(memberId).metadata();
     GroupDraft<ShareGroup> draft = new GroupDraft<>(group);
     ShareRecords.noMember(group.id(), memberId).forEach(draft::write);
@@ -202,7 +201,8 @@ final class ShareHeartbeats {
     draft.afterwards(
         () -> {
           rebalance.timers().cancelMember(group.id(), memberId);
-          context.noteDeparture(group.id(), memberId, member.clientId(), member.clientHost(), cause, now);
+          context.noteDeparture(
+              group.id(), memberId, member.clientId(), member.clientHost(), cause, now);
           if (cause.isFailure()) {
             LOG.info(
                 "Member {} of group {} is fenced: it sent no heartbeat within its session timeout",
@@ -215,10 +215,12 @@ final class ShareHeartbeats {
 
   void awaitHeartbeat(String groupId, String memberId) {
     int timeoutMs = context.settings().group(groupId).get(GroupKeys.SHARE_SESSION_TIMEOUT_MS);
-    rebalance.timers().awaitHeartbeat(groupId, memberId, timeoutMs, new ShareTimeout.Session(groupId, memberId));
-}
+    rebalance
+        .timers()
+        .awaitHeartbeat(groupId, memberId, timeoutMs, new ShareTimeout.Session(groupId, memberId));
+  }
 
-private static Decision<ShareAnswer<ShareGroupHeartbeatResponse>> refuse(Refusal refusal) {
+  private static Decision<ShareAnswer<ShareGroupHeartbeatResponse>> refuse(Refusal refusal) {
     ShareGroupHeartbeatResponse response =
         ShareGroupHeartbeatResponse.builder()
             .errorCode(refusal.error().code())

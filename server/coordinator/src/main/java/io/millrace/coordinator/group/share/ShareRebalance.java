@@ -1,19 +1,17 @@
 package io.millrace.coordinator.group.share;
-import io.millrace.coordinator.group.membership.EpochTimers;
-import io.millrace.coordinator.group.membership.PartitionProtocol;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.assignor.Assignment;
 import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.coordinator.group.context.SubscribedTopics;
-import io.millrace.coordinator.group.membership.AssignmentProtocol;
+import io.millrace.coordinator.group.membership.EpochTimers;
+import io.millrace.coordinator.group.membership.GroupDraft;
+import io.millrace.coordinator.group.membership.PartitionProtocol;
 import io.millrace.coordinator.group.membership.TargetAssignments;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.GroupKeys;
-import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 final class ShareRebalance implements PartitionProtocol<ShareGroup> {
   private final GroupContext<ShareTimeout> context;
   private final EpochTimers<ShareTimeout> timers;
-private final SubscribedTopics hashes = new SubscribedTopics();
+  private final SubscribedTopics hashes = new SubscribedTopics();
   private final TargetAssignments<ShareGroup, Assignment> targets;
 
   ShareRebalance(GroupContext<ShareTimeout> context) {
     this.context = context;
-this.timers = new EpochTimers<>(context.timeouts(), "share");
+    this.timers = new EpochTimers<>(context.timeouts(), "share");
     this.targets = new TargetAssignments<>(context, this);
   }
 
@@ -34,7 +32,9 @@ this.timers = new EpochTimers<>(context.timeouts(), "share");
     return targets;
   }
 
-  EpochTimers<ShareTimeout> timers() { return timers; }
+  EpochTimers<ShareTimeout> timers() {
+    return timers;
+  }
 
   /// Writes the topics if they have changed, and returns whether they have.
   static boolean updateTopics(GroupDraft<ShareGroup> draft, StatefulTopics topics) {
@@ -117,6 +117,4 @@ this.timers = new EpochTimers<>(context.timeouts(), "share");
   public void cancelScheduled(String groupId) {
     timers.cancelAssignment(groupId);
   }
-
-  
 }

@@ -1,5 +1,4 @@
 package io.millrace.coordinator.group.share;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Now;
@@ -7,6 +6,7 @@ import io.millrace.coordinator.group.context.Group;
 import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.context.Groups;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateCommand;
 import io.millrace.metadata.Topic;
@@ -161,7 +161,9 @@ public final class ShareStates {
       return Decision.reply(Optional.empty());
     }
     GroupDraft<ShareGroup> draft = new GroupDraft<>(group);
-    if (isDone && ShareRebalance.updateTopics(draft, group.topics().endDeleting(work.deletions().keySet()))) {
+    if (isDone
+        && ShareRebalance.updateTopics(
+            draft, group.topics().endDeleting(work.deletions().keySet()))) {
       // Members may have subscribed to the topics meanwhile.
       draft.afterwards(() -> rebalance.schedule(group.id(), 0));
     }

@@ -16,7 +16,8 @@ public sealed interface ShareTimeout {
 
   /// A task has computed a target assignment.
   record Computed(
-      AssignmentProtocol.Computation<ShareGroup, Assignment> computation, SortedMap<String, Assignment> targets)
+      AssignmentProtocol.Computation<ShareGroup, Assignment> computation,
+      SortedMap<String, Assignment> targets)
       implements ShareTimeout {
     @Override
     public String groupId() {

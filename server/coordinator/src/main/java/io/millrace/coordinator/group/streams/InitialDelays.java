@@ -1,8 +1,8 @@
 package io.millrace.coordinator.group.streams;
 
-import java.util.Set;
 import io.millrace.coordinator.group.membership.GroupDraft;
 import java.util.HashSet;
+import java.util.Set;
 
 /// The streams groups that wait for more members before their first assignment. Soft state.
 final class InitialDelays {

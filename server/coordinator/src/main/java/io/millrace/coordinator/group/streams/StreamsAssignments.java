@@ -1,22 +1,26 @@
 package io.millrace.coordinator.group.streams;
 
+import io.millrace.coordinator.StateBudget;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.context.GroupContext;
-import java.util.List;
-import io.millrace.coordinator.StateBudget;
-import org.jspecify.annotations.Nullable;
-import java.util.TreeMap;
 import io.millrace.coordinator.group.membership.AssignmentProtocol;
-import java.util.SortedMap;
+import io.millrace.coordinator.group.streams.task.StickyAssignor;
 import io.millrace.coordinator.group.streams.task.TaskAssignment;
 import io.millrace.coordinator.group.streams.task.TaskId;
 import io.millrace.coordinator.group.streams.topology.Topology;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
-import io.millrace.coordinator.group.streams.task.StickyAssignor;
+import org.jspecify.annotations.Nullable;
 
 /// The assignor, records and timers of streams groups, for [TargetAssignments].
 record StreamsAssignments(
-    GroupContext<StreamsTimeout> context, StreamsTimers timers, GroupTopics topics, MemberReports reports, InitialDelays delays)
+    GroupContext<StreamsTimeout> context,
+    StreamsTimers timers,
+    GroupTopics topics,
+    MemberReports reports,
+    InitialDelays delays)
     implements AssignmentProtocol<StreamsGroup, TaskAssignment> {
   /// The cost of placing a task, in the steps of `GroupSettings.maxCommandSteps`.
   private static final int STEPS_PER_TASK = 200;
@@ -44,7 +48,11 @@ record StreamsAssignments(
     Topology topology = group.topology();
     return topology == null || group.isEmpty() || delays.isDelayed(group.id())
         ? null
-        : computation(group, topics.of(group.id(), topology), StreamsSettings.of(context, group.id()), id -> reports.offsetsOf(group.id(), id));
+        : computation(
+            group,
+            topics.of(group.id(), topology),
+            StreamsSettings.of(context, group.id()),
+            id -> reports.offsetsOf(group.id(), id));
   }
 
   /// Returns null if the target would exceed the budget.
@@ -98,17 +106,25 @@ record StreamsAssignments(
   }
 
   @Override
-  public SortedMap<String, TaskAssignment> ofPresentMembers(StreamsGroup before, StreamsGroup now, SortedMap<String, TaskAssignment> targets) {
+  public SortedMap<String, TaskAssignment> ofPresentMembers(
+      StreamsGroup before, StreamsGroup now, SortedMap<String, TaskAssignment> targets) {
     return ofMembers(before, now, targets);
   }
 
   /// Every member of `now` gets a target, which is empty if none was computed for it.
-  private static SortedMap<String, TaskAssignment> ofMembers(StreamsGroup before, StreamsGroup now, SortedMap<String, TaskAssignment> targets) {
+  private static SortedMap<String, TaskAssignment> ofMembers(
+      StreamsGroup before, StreamsGroup now, SortedMap<String, TaskAssignment> targets) {
     TreeMap<String, TaskAssignment> present = new TreeMap<>();
     for (StreamsMember member : now.members().values()) {
       StreamsMember known =
-          member.instanceId() == null ? before.member(member.id()) : before.staticMember(member.instanceId());
-      present.put(member.id(), known == null ? TaskAssignment.EMPTY : targets.getOrDefault(known.id(), TaskAssignment.EMPTY));
+          member.instanceId() == null
+              ? before.member(member.id())
+              : before.staticMember(member.instanceId());
+      present.put(
+          member.id(),
+          known == null
+              ? TaskAssignment.EMPTY
+              : targets.getOrDefault(known.id(), TaskAssignment.EMPTY));
     }
     return present;
   }

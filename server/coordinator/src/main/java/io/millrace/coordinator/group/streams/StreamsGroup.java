@@ -1,11 +1,10 @@
 package io.millrace.coordinator.group.streams;
-import io.millrace.coordinator.group.streams.task.TaskAssignment;
-import io.millrace.coordinator.group.membership.EpochGroup;
-import io.millrace.coordinator.group.membership.Target;
 
 import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.StateRecord;
 import io.millrace.coordinator.group.context.Group;
+import io.millrace.coordinator.group.membership.EpochGroup;
+import io.millrace.coordinator.group.membership.Target;
 import io.millrace.coordinator.group.record.StreamsGroupCurrentMemberAssignmentKey;
 import io.millrace.coordinator.group.record.StreamsGroupCurrentMemberAssignmentValue;
 import io.millrace.coordinator.group.record.StreamsGroupMemberMetadataKey;
@@ -19,6 +18,7 @@ import io.millrace.coordinator.group.record.StreamsGroupTargetAssignmentMetadata
 import io.millrace.coordinator.group.record.StreamsGroupTopologyKey;
 import io.millrace.coordinator.group.record.StreamsGroupTopologyValue;
 import io.millrace.coordinator.group.streams.task.MemberTasks;
+import io.millrace.coordinator.group.streams.task.TaskAssignment;
 import io.millrace.coordinator.group.streams.task.TaskId;
 import io.millrace.coordinator.group.streams.task.TaskReconciliation;
 import io.millrace.coordinator.group.streams.topology.Topology;
@@ -49,7 +49,6 @@ public record StreamsGroup(
   /// The epoch is 1 because members get it while they wait, and their epoch 0 means joining.
   private static final Target<TaskAssignment> NO_TARGET = Target.none(1, TaskAssignment.EMPTY);
 
-
   /// Members commit with their epoch, which older versions of OffsetCommit do not provide for.
   private static final short FIRST_COMMIT_VERSION = 9;
 
@@ -64,8 +63,8 @@ public record StreamsGroup(
         StreamsIndex.EMPTY);
   }
 
-  @Override public
-  @Nullable StreamsGroup with(StateRecord record) {
+  @Override
+  public @Nullable StreamsGroup with(StateRecord record) {
     ApiMessage value = record.value();
     return switch (record.key()) {
       case StreamsGroupMetadataKey _ ->
@@ -93,7 +92,8 @@ public record StreamsGroup(
                   key.memberId(),
                   value == null
                       ? null
-                      : StreamsRecords.targetOf((StreamsGroupTargetAssignmentMemberValue) value), StreamsSizes::ofTarget));
+                      : StreamsRecords.targetOf((StreamsGroupTargetAssignmentMemberValue) value),
+                  StreamsSizes::ofTarget));
       case StreamsGroupCurrentMemberAssignmentKey key ->
           withTasks(key.memberId(), (@Nullable StreamsGroupCurrentMemberAssignmentValue) value);
       default -> throw new IllegalArgumentException("not a streams group record: " + record);
@@ -142,7 +142,8 @@ public record StreamsGroup(
         index.changed(members.get(memberId), member));
   }
 
-  @Override public int epoch() {
+  @Override
+  public int epoch() {
     return metadata.epoch();
   }
 

@@ -1,5 +1,4 @@
 package io.millrace.coordinator.group.streams;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.Machine;
@@ -12,6 +11,7 @@ import io.millrace.coordinator.group.context.GroupPart;
 import io.millrace.coordinator.group.context.Groups;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.record.StreamsGroupMemberMetadataKey;
 import io.millrace.coordinator.group.streams.topology.Topology;
 import io.millrace.coordinator.group.streams.topology.TopologyChecks;
@@ -68,7 +68,7 @@ public final class StreamsGroups implements GroupPart<StreamsTimeout> {
     if (next == null) {
       context.groups().remove(groupId);
       rebalance.delays().forget(groupId);
-rebalance.targets().forget(groupId);
+      rebalance.targets().forget(groupId);
       rebalance.topics().forget(groupId);
     } else {
       context.groups().put(next);
@@ -137,7 +137,8 @@ rebalance.targets().forget(groupId);
   }
 
   /// Removes a member that has missed a timeout.
-  private void fence(GroupDraft<StreamsGroup> draft, @Nullable StreamsMember member, Cause cause, Now now) {
+  private void fence(
+      GroupDraft<StreamsGroup> draft, @Nullable StreamsMember member, Cause cause, Now now) {
     if (member != null) {
       rebalance.remove(draft, member, cause, now);
       String failure =
@@ -202,8 +203,8 @@ rebalance.targets().forget(groupId);
                   + " is not a streams group. Stop all its members before you change group.protocol."));
     } else {
       draft = new GroupDraft<>(StreamsGroup.empty(groupId));
-draft.writeForeign(found.tombstones());
-draft.cut();
+      draft.writeForeign(found.tombstones());
+      draft.cut();
       draft.afterwards(() -> LOG.info("Group {} changes to the streams protocol", groupId));
     }
     return new StreamsHeartbeat(rebalance, draft, request, caller, now).decide(topology);

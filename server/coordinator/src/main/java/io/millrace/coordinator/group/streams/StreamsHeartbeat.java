@@ -1,7 +1,4 @@
 package io.millrace.coordinator.group.streams;
-import java.util.function.Function;
-import io.millrace.coordinator.group.membership.TargetAssignments;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.BatchLimit;
 import io.millrace.coordinator.Decision;
@@ -14,6 +11,8 @@ import io.millrace.coordinator.group.context.Groups;
 import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.coordinator.group.membership.GroupDraft;
+import io.millrace.coordinator.group.membership.TargetAssignments;
 import io.millrace.coordinator.group.record.StreamsGroupMemberMetadataValue;
 import io.millrace.coordinator.group.record.StreamsGroupMemberMetadataValue.KeyValue;
 import io.millrace.coordinator.group.streams.task.MemberTasks;
@@ -33,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Handles one heartbeat of a joining or existing member, in these steps: check the member and its
@@ -150,11 +150,19 @@ final class StreamsHeartbeat {
     rebalance.updateEpoch(draft, topics, settings, write(before, updated));
     MemberReports.TaskOffsets known = reports.offsetsOf(groupId, memberId);
     MemberReports.TaskOffsets offsets = known.updatedBy(request);
-Function<String, MemberReports.TaskOffsets> offsetsOf = id -> id.equals(memberId) ? offsets : reports.offsetsOf(groupId, id);
+    Function<String, MemberReports.TaskOffsets> offsetsOf =
+        id -> id.equals(memberId) ? offsets : reports.offsetsOf(groupId, id);
     TargetAssignments.Status outcome =
         isDelayed
             ? TargetAssignments.Status.INITIAL_DELAY
-            : rebalance.targets().update(draft, group -> rebalance.assignments().computation(group, topics, settings, offsetsOf), now).status();
+            : rebalance
+                .targets()
+                .update(
+                    draft,
+                    group ->
+                        rebalance.assignments().computation(group, topics, settings, offsetsOf),
+                    now)
+                .status();
     draft.cut();
     StreamsMember after = rebalance.reconcile(draft, updated, reported);
     if (outcome == TargetAssignments.Status.REFUSED

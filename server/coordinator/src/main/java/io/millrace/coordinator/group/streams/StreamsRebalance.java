@@ -1,12 +1,11 @@
 package io.millrace.coordinator.group.streams;
-import io.millrace.coordinator.group.membership.TargetAssignments;
-import io.millrace.coordinator.group.membership.EpochTimers;
-import io.millrace.coordinator.group.membership.GroupDraft;
 
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.context.GroupContext;
-import io.millrace.coordinator.group.context.Rebalances;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
+import io.millrace.coordinator.group.membership.EpochTimers;
+import io.millrace.coordinator.group.membership.GroupDraft;
+import io.millrace.coordinator.group.membership.TargetAssignments;
 import io.millrace.coordinator.group.record.StreamsGroupMetadataValue;
 import io.millrace.coordinator.group.streams.task.MemberTasks;
 import io.millrace.coordinator.group.streams.task.TaskAssignment;
@@ -24,7 +23,9 @@ record StreamsRebalance(
     GroupContext<StreamsTimeout> context,
     StreamsTimers timers,
     GroupTopics topics,
-    InitialDelays delays, StreamsAssignments assignments, TargetAssignments<StreamsGroup, TaskAssignment> targets,
+    InitialDelays delays,
+    StreamsAssignments assignments,
+    TargetAssignments<StreamsGroup, TaskAssignment> targets,
     MemberReports reports) {
   private static final Logger LOG = LoggerFactory.getLogger(StreamsRebalance.class);
 
@@ -33,8 +34,16 @@ record StreamsRebalance(
     GroupTopics topics = new GroupTopics(context);
     InitialDelays delays = new InitialDelays(timers);
     MemberReports reports = new MemberReports();
-    StreamsAssignments assignments = new StreamsAssignments(context, timers, topics, reports, delays);
-    return new StreamsRebalance(context, timers, topics, delays, assignments, new TargetAssignments<>(context, assignments), reports);
+    StreamsAssignments assignments =
+        new StreamsAssignments(context, timers, topics, reports, delays);
+    return new StreamsRebalance(
+        context,
+        timers,
+        topics,
+        delays,
+        assignments,
+        new TargetAssignments<>(context, assignments),
+        reports);
   }
 
   /// Bumps the group epoch if `news` is set, or if the topics or settings have changed.
@@ -65,7 +74,8 @@ record StreamsRebalance(
     }
   }
 
-  private void bump(GroupDraft<StreamsGroup> draft, StreamsGroupMetadataValue metadata, Cause cause) {
+  private void bump(
+      GroupDraft<StreamsGroup> draft, StreamsGroupMetadataValue metadata, Cause cause) {
     String groupId = draft.group().id();
     draft.write(
         StreamsRecords.epoch(groupId, metadata.toBuilder().epoch(metadata.epoch() + 1).build()));
@@ -81,7 +91,14 @@ record StreamsRebalance(
       StreamsSettings settings = StreamsSettings.of(context, group.id());
       updateEpoch(draft, snapshot, settings, null);
       // If there is no room, the next heartbeat says so.
-      targets.update(draft, current -> assignments.computation(current, snapshot, settings, id -> reports.offsetsOf(group.id(), id)), now); } }
+      targets.update(
+          draft,
+          current ->
+              assignments.computation(
+                  current, snapshot, settings, id -> reports.offsetsOf(group.id(), id)),
+          now);
+    }
+  }
 
   /// Handles a target assignment that a task has computed. It is stale if the topics or settings
   /// have changed meanwhile, and the next one must be for the epoch that says so.
@@ -89,7 +106,8 @@ record StreamsRebalance(
     StreamsGroup group = draft.group();
     Topology topology = group.topology();
     if (topology != null && !group.isEmpty()) {
-      updateEpoch(draft, topics.of(group.id(), topology), StreamsSettings.of(context, group.id()), null);
+      updateEpoch(
+          draft, topics.of(group.id(), topology), StreamsSettings.of(context, group.id()), null);
     }
     targets.take(draft, computed.computation(), computed.targets(), now);
   }
@@ -111,7 +129,8 @@ record StreamsRebalance(
     return next.equals(member.tasks()) ? member : setTasks(draft, member, next);
   }
 
-  private StreamsMember setTasks(GroupDraft<StreamsGroup> draft, StreamsMember member, MemberTasks tasks) {
+  private StreamsMember setTasks(
+      GroupDraft<StreamsGroup> draft, StreamsMember member, MemberTasks tasks) {
     String groupId = draft.group().id();
     StreamsMember updated = member.with(tasks);
     draft.write(StreamsRecords.current(groupId, member.id(), tasks));
@@ -154,7 +173,13 @@ record StreamsRebalance(
     }
     draft.afterwards(
         () -> {
-          context.noteDeparture(groupId, member.id(), member.metadata().clientId(), member.metadata().clientHost(), cause, now);
+          context.noteDeparture(
+              groupId,
+              member.id(),
+              member.metadata().clientId(),
+              member.metadata().clientHost(),
+              cause,
+              now);
           reports.endShutdownIfDone(draft.group());
         });
   }

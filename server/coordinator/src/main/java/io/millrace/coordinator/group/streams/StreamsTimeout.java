@@ -1,6 +1,6 @@
 package io.millrace.coordinator.group.streams;
-import io.millrace.coordinator.group.membership.AssignmentProtocol;
 
+import io.millrace.coordinator.group.membership.AssignmentProtocol;
 import io.millrace.coordinator.group.streams.task.TaskAssignment;
 import java.util.SortedMap;
 
@@ -25,7 +25,9 @@ public sealed interface StreamsTimeout {
   /// A task has computed a target assignment.
   ///
   /// @param targets of the members that the group had when the computation began
- record Computed(AssignmentProtocol.Computation<StreamsGroup, TaskAssignment> computation, SortedMap<String, TaskAssignment> targets)
+  record Computed(
+      AssignmentProtocol.Computation<StreamsGroup, TaskAssignment> computation,
+      SortedMap<String, TaskAssignment> targets)
       implements StreamsTimeout {
     @Override
     public String groupId() {

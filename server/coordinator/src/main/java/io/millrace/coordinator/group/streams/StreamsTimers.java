@@ -7,7 +7,8 @@ record StreamsTimers(EpochTimers<StreamsTimeout> shared) {
   private static final String INITIAL_DELAY = "streams-delay:";
 
   void awaitHeartbeat(String groupId, String memberId, int timeoutMs) {
-    shared.awaitHeartbeat(groupId, memberId, timeoutMs, new StreamsTimeout.Session(groupId, memberId));
+    shared.awaitHeartbeat(
+        groupId, memberId, timeoutMs, new StreamsTimeout.Session(groupId, memberId));
   }
 
   /// Starts the rebalance timeout of a member that has tasks to give up, and otherwise cancels it.

@@ -130,7 +130,8 @@ final class AlterArchiveTest {
 
   @Test
   void theFirstIdOfTheArchiveStays() {
-    cluster.refuse(ErrorCode.INVALID_UPDATE_VERSION, cluster.request(2, StateChange.saved(new Uuid(6, 6), 7)));
+    cluster.refuse(
+        ErrorCode.INVALID_UPDATE_VERSION, cluster.request(2, StateChange.saved(new Uuid(6, 6), 7)));
 
     assertThat(cluster.image().archive().state())
         .isEqualTo(ArchiveRecord.builder().id(ArchivingCluster.ARCHIVE).build());
