@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The assignor, records and timers of streams groups, for [TargetAssignments].
+/// The assignor, records and timers of streams groups, for `TargetAssignments`.
 record StreamsAssignments(
     GroupContext<StreamsTimeout> context,
     StreamsTimers timers,
