@@ -23,6 +23,8 @@ public record Target<A>(
     return byMember.getOrDefault(memberId, empty);
   }
 
+  /// Returns the target with another assignment for one member.
+  ///
   /// @param assignment null to remove the member
   /// @param sizes returns the heap size of an assignment
   public Target<A> with(String memberId, @Nullable A assignment, ToLongFunction<A> sizes) {

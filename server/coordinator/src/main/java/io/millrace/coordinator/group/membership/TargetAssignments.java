@@ -47,6 +47,8 @@ public final class TargetAssignments<G extends EpochGroup<G, A>, A> {
     REFUSED
   }
 
+  /// The outcome of an update.
+  ///
   /// @param tooLarge the members whose target is too large for a record, with the number of their
   ///   partitions
   public record Update(Status status, SortedMap<String, Integer> tooLarge) {
