@@ -28,7 +28,7 @@ final class OwnFields {
       }
       ObjectNode field = declared.deepCopy();
       field.remove("in");
-      // Versions without tagged fields go without it.
+
       field.put("taggedVersions", "0+").put("ignorable", true);
       String type = field.path("type").asText();
       if (type.equals("int64")) {

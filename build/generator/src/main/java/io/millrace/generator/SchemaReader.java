@@ -132,9 +132,11 @@ final class SchemaReader {
     Set<Integer> tags = new HashSet<>();
     List<JsonNode> all = new ArrayList<>();
     fields.forEach(all::add);
-    all.addAll(own.of(message, name));
+    List<JsonNode> added = own.of(message, name);
+    all.addAll(added);
     for (JsonNode json : all) {
-      Field field = field(json, possible);
+      // Our own fields exist only as tags. Anywhere else they would change Kafka's format.
+      Field field = field(json, added.contains(json) ? possible.intersect(flexible) : possible);
       if (!names.add(field.name())) {
         throw new InvalidSchemaException(message + ": " + name + " has two " + field.name());
       }

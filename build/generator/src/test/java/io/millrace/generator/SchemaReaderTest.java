@@ -24,6 +24,23 @@ class SchemaReaderTest {
   }
 
   @Test
+  void ourOwnFieldIsAbsentFromVersionsWithoutTags() {
+    String schema =
+        "{'name': 'M', 'type': 'data', 'validVersions': '0-3', 'flexibleVersions': '2+', 'fields': []}";
+    String own = "[{'tag': 10000, 'name': 'Own', 'type': 'int64', 'in': ['M']}]";
+
+    FieldVersions versions =
+        SchemaReader.read(schema.replace('\'', '"'), OwnFields.parse(own.replace('\'', '"')))
+            .orElseThrow()
+            .body()
+            .fields()
+            .getFirst()
+            .versions();
+
+    assertThat(versions.all()).isEqualTo(versions.tagged()).isEqualTo(Versions.parse("2-3"));
+  }
+
+  @Test
   void defaults() {
     assertThat(defaultOf("int16", "")).isEqualTo("0");
     assertThat(defaultOf("int32", "0x7fffffff")).isEqualTo("2147483647");
