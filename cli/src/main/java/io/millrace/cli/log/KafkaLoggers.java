@@ -14,36 +14,36 @@ final class KafkaLoggers {
   /// Kafka's names for them. `~` stands for `org.apache.kafka`.
   private static final String TABLE =
       """
-      broker.net.RequestLog
+      listeners.net.RequestLog
       kafka.request.logger kafka.network.RequestChannel$ kafka.network.RequestChannel
 
-      broker.access
+      listeners.access
       kafka.authorizer.logger ~.metadata.authorizer ~.metadata.authorizer.StandardAuthorizer
 
-      broker.net broker.listeners broker.request
+      listeners.net listeners.SecureNet listeners.StoreChanges listeners.request
       kafka.network kafka.network.SocketServer kafka.network.Processor kafka.network.DataPlaneAcceptor
       kafka.network.ConnectionQuotas ~.common.network ~.common.network.Selector
       ~.common.network.SslTransportLayer
 
-      broker.login broker.listeners broker.request
+      listeners.login listeners.SecureNet listeners.StoreChanges listeners.request
       ~.common.security ~.common.security.authenticator.SaslServerAuthenticator
       ~.common.security.oauthbearer ~.common.security.ssl
 
-      broker
+      broker cluster listeners config
       kafka.server ~.server kafka.server.BrokerServer kafka.server.KafkaServer
 
       broker.api
       kafka.server.KafkaApis kafka.server.ControllerApis kafka.server.KafkaRequestHandler
 
-      broker.membership
+      cluster.membership
       kafka.server.BrokerLifecycleManager ~.server.BrokerLifecycleManager
 
-      broker.quota broker.request
+      listeners.quota listeners.request
       kafka.server.ClientQuotaManager kafka.server.ClientRequestQuotaManager
       kafka.server.ControllerMutationQuotaManager ~.server.quota ~.server.quota.ClientQuotaManager
       ~.server.quota.ClientRequestQuotaManager ~.server.quota.ControllerMutationQuotaManager
 
-      broker.settings
+      listeners.settings
       kafka.server.DynamicBrokerConfig
 
       broker.replicas replication
@@ -57,7 +57,7 @@ final class KafkaLoggers {
       kafka.controller kafka.controller.KafkaController kafka.server.ControllerServer ~.controller
       ~.controller.QuorumController
 
-      metadata broker.metadata
+      metadata cluster.metadata
       kafka.server.metadata ~.metadata ~.image ~.image.loader.MetadataLoader
 
       quorum
@@ -88,9 +88,34 @@ final class KafkaLoggers {
       kafka.coordinator.transaction.TransactionStateManager ~.coordinator.transaction
       """;
 
+  /// Loggers of earlier versions, each followed by the one that logs its matters now.
+  private static final String MOVED =
+      """
+      broker.access listeners.access
+      broker.archive tiering.node
+      broker.audit observe.audit
+      broker.config config
+      broker.history observe.history
+      broker.listeners listeners
+      broker.login listeners.login
+      broker.membership cluster.membership
+      broker.metadata cluster.metadata
+      broker.net listeners.net
+      broker.net.RequestLog listeners.net.RequestLog
+      broker.peer cluster.peer
+      broker.quota listeners.quota
+      broker.request listeners.request
+      broker.schemas registry.node
+      broker.settings listeners.settings
+      broker.shares queue.state
+      broker.telemetry observe.telemetry
+      broker.topics cluster.topics
+      broker.trash undelete
+      """;
+
   private static final String OURS = "io.millrace";
 
-  /// The loggers here, by Kafka's name.
+  /// The loggers here, by Kafka's name or an earlier one.
   static final SortedMap<String, List<String>> ALL = parse();
 
   private KafkaLoggers() {}
@@ -109,6 +134,10 @@ final class KafkaLoggers {
         all.put(name.replace("~", "org.apache.kafka"), List.copyOf(ours));
       }
     }
+    MOVED
+        .lines()
+        .map(line -> line.split(" ", 2))
+        .forEach(names -> all.put(OURS + "." + names[0], List.of(OURS + "." + names[1])));
     return Collections.unmodifiableSortedMap(all);
   }
 }

@@ -31,7 +31,7 @@ final class LineLoggers implements ILoggerFactory, LogLevels {
     // At DEBUG these log every request, so they must be enabled by name, as in Kafka.
     Level quiet = threshold.toInt() > Level.INFO.toInt() ? threshold : Level.INFO;
     given.put("io.millrace.listeners.net.RequestLog", quiet);
-    given.put("io.millrace.broker.access", quiet);
+    given.put("io.millrace.listeners.access", quiet);
   }
 
   @Override

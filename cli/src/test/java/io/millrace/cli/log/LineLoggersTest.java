@@ -68,6 +68,15 @@ final class LineLoggersTest {
     assertThat(loggers.exists("kafka.no.such")).isFalse();
   }
 
+  @Test
+  void theNamesOfEarlierVersionsStillSetLevels() {
+    Logger decisions = loggers.getLogger("io.millrace.listeners.access.Authorizer");
+    loggers.set("root", "DEBUG");
+    assertThat(decisions.isDebugEnabled()).isFalse();
+    loggers.set("io.millrace.broker.access", "DEBUG");
+    assertThat(decisions.isDebugEnabled()).isTrue();
+  }
+
   /// A class that moves must not leave a name of Kafka without effect.
   @Test
   void kafkasNamesStandForPackagesAndClassesThatExist() {
