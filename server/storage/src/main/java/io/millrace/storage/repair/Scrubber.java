@@ -3,6 +3,8 @@ package io.millrace.storage.repair;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
+import io.millrace.host.ShortageException;
 import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
 import io.millrace.storage.checkpoint.FlushPoint;
@@ -95,14 +97,23 @@ public final class Scrubber {
           stop.await(TICK);
         } else if (!progress.isDone()) {
           progress = round(progress);
-          progress.write(disk, path);
+          save(progress);
         } else if (!stop.await(untilNext(progress))) {
           progress = untilNext(progress).isZero() ? ScrubProgress.begin(clock.wallMs()) : progress;
         }
       }
     } catch (IOException e) {
-      // The directory is about to fail by itself, or has no space for a few bytes.
+      // The directory is about to fail by itself.
       LOG.warn("{}: background data checks are stopped until restart: {}", path, e.toString());
+    }
+  }
+
+  /// The file only spares a repetition after a restart, so checks continue without it.
+  private void save(ScrubProgress progress) throws IOException {
+    try {
+      progress.write(disk, path);
+    } catch (DiskFullException | ShortageException e) {
+      LOG.info("{}: the progress of data checks is not saved for now: {}", path, e.toString());
     }
   }
 
@@ -133,7 +144,7 @@ public final class Scrubber {
         progress = progress.at(log.partition(), segment.nextOffset(segment.end()));
         if (clock.isPast(writeDue)) {
           writeDue = clock.deadlineIn(TICK);
-          progress.write(disk, path);
+          save(progress);
         }
       }
     }

@@ -117,4 +117,14 @@ final class ScrubberTest {
     assertThat(found().offset()).isEqualTo(16);
     assertThat(Duration.ofNanos(simulation.nanos() - begin)).isGreaterThan(Duration.ofHours(2));
   }
+
+  @Test
+  void continuesWhileTheDiskIsFull() {
+    damage(28);
+    host.disk().setCapacity(host.disk().usedBytes());
+    directory.scrubWith(new ScrubOptions(100, Duration.ofDays(7)));
+
+    assertThat(found().offset()).isEqualTo(28);
+    host.disk().setCapacity(1L << 40);
+  }
 }
