@@ -70,6 +70,7 @@ abstract class QueueOnTheWire {
             log.cleaner.backoff.ms=50
             log.cleaner.dedupe.buffer.size=65536
             share.state.max.bytes=1048576
+            deleted.topic.retention.ms=0
             group.share.max.share.sessions=2
             errors.deadletterqueue.auto.create.topics.enable=true
             """);

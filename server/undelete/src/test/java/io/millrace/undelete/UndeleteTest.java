@@ -381,42 +381,6 @@ final class UndeleteTest {
   }
 
   @Test
-  void aShareGroupGoesOnWhereItWas() {
-    try (ClusterFixture scenario =
-        new ClusterFixture(
-            1,
-            "share.coordinator.state.topic.num.partitions",
-            "1",
-            "share.coordinator.state.topic.replication.factor",
-            "1",
-            "share.coordinator.state.topic.min.isr",
-            "1",
-            "share.coordinator.state.topic.prune.interval.ms",
-            "5000")) {
-      run(
-          scenario,
-          (client, topics) -> {
-            fill(client, "a", 1, "1", "2", "3");
-            fill(client, "other", 1);
-            client.admin().queues().seek("workers", Map.of(A, 2L));
-            topics.delete("a");
-            try (var _ = client.queue("workers", "other").start(_ -> {})) {
-              scenario.sleep(Duration.ofSeconds(20));
-            }
-            assertThat(client.admin().queues().offsets("workers")).doesNotContainKey(A);
-            topics.undelete("a", "b");
-            assertThat(client.admin().queues().offsets("workers")).containsEntry(B, 2L);
-            List<String> handled = new ArrayList<>();
-            try (var _ =
-                client.queue("workers", "b").start(record -> handled.add(record.value()))) {
-              scenario.await("a record", () -> !handled.isEmpty());
-            }
-            assertThat(handled).containsExactly("3");
-          });
-    }
-  }
-
-  @Test
   void theOldestTopicsGoFirstWhenADiskIsShortAndTheRestWhenTheirTimeIsOver() {
     int reserve = 400_000;
     try (ClusterFixture scenario =

@@ -80,4 +80,19 @@ final class ColdQueuesTest {
           });
     }
   }
+
+  @Test
+  void aRestoreBringsTheOffsetsOfAQueueBack() {
+    try (StoreCluster site = withColdTopic(20)) {
+      site.run(client -> client.admin().queues().seek("workers", Map.of(COLD, 7L)));
+      site.awaitBackup();
+
+      site.replace(1);
+      site.restore(-1);
+
+      site.run(
+          client ->
+              assertThat(client.admin().queues().offsets("workers")).isEqualTo(Map.of(COLD, 7L)));
+    }
+  }
 }

@@ -71,6 +71,8 @@ final class BackupFeature implements Feature {
       if (!old.cluster().node(1).isServing()) {
         return false;
       }
+      // The advice may be to change the metadata, which a full disk refuses.
+      old.cluster().nodes().forEach(node -> node.host().disk().setCapacity(1L << 40));
       world.attend();
     }
     ArchiveRecord state = old.image().archive().state();

@@ -43,7 +43,6 @@ final class BackupTest {
           client -> {
             client.admin().groups().seek("readers", Map.of(PLAIN, 12L));
             client.admin().groups().seek("ahead", Map.of(PLAIN, 99L));
-            client.admin().queues().seek("workers", Map.of(PLAIN, 7L));
           });
       site.awaitBackup();
       ClusterImage before = site.cluster.image();
@@ -65,7 +64,6 @@ final class BackupTest {
           client -> {
             assertThat(client.admin().groups().offsets("readers")).isEqualTo(Map.of(PLAIN, 12L));
             assertThat(client.admin().groups().offsets("ahead")).isEqualTo(Map.of(PLAIN, 30L));
-            assertThat(client.admin().queues().offsets("workers")).isEqualTo(Map.of(PLAIN, 7L));
           });
       assertThat(site.log(site.leader("plain"), "plain").activeProducers())
           .allMatch(each -> each.producerId() > before.producerIds().next());

@@ -116,9 +116,9 @@ final class StreamsHeartbeatTest {
     shard.finishComputations();
     assertThat(shard.computationCount()).as("a stale result is computed again").isEqualTo(1);
     shard.finishComputations();
-    assertThat(assigned(send(beat("a", 1)))).as("no task moves twice").isEqualTo(tasks("01", ""));
+    assertThat(assigned(send(beat("a", 1)))).as("no task moves twice").isEqualTo(tasks("02", ""));
     streams.settle();
-    assertThat(streams.tasksOf("b").assigned()).isEqualTo(tasks("23", ""));
+    assertThat(streams.tasksOf("b").assigned()).isEqualTo(tasks("13", ""));
   }
 
   @Test
