@@ -67,12 +67,7 @@ final class BackupFeature implements Feature {
   private boolean loseCluster(boolean hasTime, boolean isOneTopic) {
     Site old = world.site();
     if (world.counts().containsKey("damaged file")) {
-      // Only the old cluster can report what it had lost before the backup copied it.
-      if (!old.cluster().node(1).isServing()) {
-        return false;
-      }
-      // The advice may be to change the metadata, which a full disk refuses.
-      old.cluster().nodes().forEach(node -> node.host().disk().setCapacity(1L << 40));
+
       world.attend();
     }
     ArchiveRecord state = old.image().archive().state();

@@ -166,6 +166,10 @@ public final class SwarmRun {
 
   /// Returns whether it has happened.
   private boolean cause(Deed.Upheaval upheaval) {
+    if (world.counts().containsKey("damaged file")) {
+      // Only this cluster can report what it had lost before the backup copied it.
+      recover();
+    }
     // A disaster finds the clients at work, and the nodes in whatever state.
     programs.forEach(SimulatedProgram::kill);
     world.simulation().network().healAll();
