@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +95,7 @@ final class ClusterCheckTest {
 
   /// A `TestBroker` has one voter, so this test starts its nodes itself.
   @Test
+  @Tag("slow")
   void threeVotersWithAclsPass(@TempDir Path folder) throws Exception {
     List<BrokerServer> nodes = threeVoters(folder);
     try (ExecutorService starting = Executors.newCachedThreadPool()) {

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -150,6 +151,7 @@ final class LogCommandTest {
   /// The operator may delete the directory after a dump.
   @Test
   @EnabledOnOs(OS.LINUX)
+  @Tag("slow")
   void aDumpThatIsCutOffIsAMistake() throws Exception {
     Files.createSymbolicLink(
         temporary.resolve("verify"), data); // has other exit codes as a command

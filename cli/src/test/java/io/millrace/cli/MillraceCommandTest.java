@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -31,6 +32,7 @@ final class MillraceCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void everyCommandHasExamplesThatParse() {
     CommandLine all = MillraceCommand.commandLine(null);
     Examples.addTo(all);

@@ -10,12 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The command as a process.
 @Timeout(180)
+@Tag("slow")
 final class MillraceTest {
   private static final String ANY_PORT = "listeners=PLAINTEXT://127.0.0.1:0";
   private static final Pattern READY =

@@ -17,12 +17,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Handlers and callbacks that do not return, and closing that cannot finish its work.
 @MillraceTest
 @Timeout(60)
+@Tag("slow")
 final class BlockedCodeTest {
   private final RecordedEvents events = new RecordedEvents();
   private final JdkHost host = new JdkHost((_, failure) -> failure.printStackTrace());

@@ -55,12 +55,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// How Millrace's client handles cluster failures.
 @MillraceTest
 @Timeout(60)
+@Tag("slow")
 final class ClientTroubleTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final ProduceSettings PRODUCE =

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ final class FailedRecordsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void aFailureIsLoggedOnceAndTheRecordBecomesADeadLetterOfThatTime(
       HandlerKind kind, TestBroker broker) {
     send(broker, "a", "bad", "c");
@@ -117,6 +119,7 @@ final class FailedRecordsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void aFailureThatIsNotRetriedIsGivenUpAtOnce(HandlerKind kind, TestBroker broker) {
     send(broker, "bad", "b");
     try (Client client = Client.connect(events.settings(broker))) {
@@ -154,6 +157,7 @@ final class FailedRecordsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void suchAValueGoesToTheDeadLettersIfThereAreAny(HandlerKind kind, TestBroker broker) {
     send(broker, "oops", "2");
     try (Client client = Client.connect(events.settings(broker))) {

@@ -42,11 +42,13 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Queues with Millrace's client and the test broker, whose clock makes their delays pass.
 @Timeout(30)
+@Tag("slow")
 final class QueueClientTest {
   private static final TopicPartition JOBS = new TopicPartition("jobs", 0);
 

@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,6 +191,7 @@ final class SubscriptionControlTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"classic,consumer", "classic"})
+  @Tag("slow")
   void aPatternFindsNewTopicsAndReadsThemFromTheirBeginning(String protocols) throws Exception {
     try (TestBroker broker =
             TestBroker.start(Map.of("group.coordinator.rebalance.protocols", protocols));
@@ -212,6 +214,7 @@ final class SubscriptionControlTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void aGroupThatBeginsAtTheEndSkipsNothingAfterThat(HandlerKind kind, TestBroker broker)
       throws Exception {
     send(broker, FIRST, "old");

@@ -39,6 +39,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -55,6 +56,7 @@ final class TestBrokerTest {
   }
 
   @Test
+  @Tag("slow")
   void kafkasClientMeetsTheErrorsOfTheTest(TestBroker broker) throws Exception {
     broker.fail(ApiKey.PRODUCE, ErrorCode.NOT_LEADER_OR_FOLLOWER, 2);
     broker.disconnect(ApiKey.PRODUCE, 1);

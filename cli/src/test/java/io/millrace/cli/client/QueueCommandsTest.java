@@ -15,6 +15,7 @@ import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import picocli.CommandLine;
 /// The commands for share groups. Each test has a topic and a group of the same name.
 
 @Timeout(30)
+@Tag("slow")
 final class QueueCommandsTest {
   private static TestBroker broker;
 

@@ -23,11 +23,13 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// `--decode` and `--schema`, with a broker and a registry that requires authentication.
+@Tag("slow")
 final class SchemaCommandTest {
   private static final String PLUM = "{\"name\":\"plum\",\"n\":2}";
   private static final String PLUM_BYTES = "000000000708706c756d0204";

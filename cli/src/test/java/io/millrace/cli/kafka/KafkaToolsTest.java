@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Runs Kafka's scripts in the same process as a broker. The expected output is Kafka 4.4's.
 @Timeout(60)
+@Tag("slow")
 final class KafkaToolsTest {
   private static TestBroker broker;
 

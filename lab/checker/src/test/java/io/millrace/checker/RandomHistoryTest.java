@@ -6,11 +6,13 @@ import io.millrace.checker.Anomaly.Kind;
 import io.millrace.checker.ModelRun.Bug;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Histories of a correct log are never flagged, and those of a buggy log are.
+@Tag("slow")
 class RandomHistoryTest {
   private static final int STEPS = 300;
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,6 +29,7 @@ class DeterminismTest {
 
   /// One JVM only interprets and one compiles eagerly; neither may change the run.
   @Test
+  @Tag("slow")
   void theSameSeedGivesTheSameRunInAnotherProcess() throws Exception {
     List<String> interpreted = inAnotherProcess("-Xint");
     assertThat(inAnotherProcess("-Xcomp", "-XX:TieredStopAtLevel=1", "-XX:+UseParallelGC"))

@@ -15,6 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -118,6 +119,7 @@ class NetworkFaultsTest {
   }
 
   @Test
+  @Tag("slow")
   void whatIsNotAcknowledgedStopsWhenTheWindowIsFull() {
     faults.cutOneWay("server", "client");
     long[] written = {0};

@@ -4,8 +4,10 @@ import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 
 /// Runs every test with a few seeds.
+@Tag("slow")
 class SimulatedHostContractTest extends NetContract {
   private static final Path DIR = Path.of("/srv/data");
   private static final int SEEDS = 20;

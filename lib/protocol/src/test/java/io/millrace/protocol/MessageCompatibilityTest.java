@@ -10,12 +10,14 @@ import java.util.SplittableRandom;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Our codecs against the classes that Kafka generates from the same schemas: every message, every
 /// version.
+@Tag("slow")
 class MessageCompatibilityTest {
   private static final int SAMPLES = 30;
 

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Corrupts valid encodings. Each result must either be a message that survives a round trip, or be
 /// rejected as malformed. Any other exception fails the test.
+@Tag("slow")
 class MessageMutationTest {
   private static final int SAMPLES = 8;
   private static final int MUTATIONS = 40;

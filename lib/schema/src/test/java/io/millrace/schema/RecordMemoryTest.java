@@ -16,9 +16,11 @@ import java.util.HexFormat;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// No key or value takes more heap or stack than it is given.
+@Tag("slow")
 final class RecordMemoryTest {
   private static final int LIMIT = 8 << 20;
   private static final String PROTO =

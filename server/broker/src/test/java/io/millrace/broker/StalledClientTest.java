@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -77,6 +78,7 @@ final class StalledClientTest {
   }
 
   @Test
+  @Tag("slow")
   void thereMayBeNoLimitOfIdleTime() {
     SimulatedHost patient = simulation.host("patient");
     simulation.run(

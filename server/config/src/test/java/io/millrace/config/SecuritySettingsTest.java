@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Every security setting in the table under every prefix. It reaches exactly the listeners and
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.TestFactory;
 ///
 /// The probes read what the listeners are made of. `ListenerSecurityTest` shows that running
 /// listeners obey that.
+@Tag("slow")
 class SecuritySettingsTest {
   private static final Pattern SECURITY =
       Pattern.compile(

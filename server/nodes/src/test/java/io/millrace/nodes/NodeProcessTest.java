@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +91,7 @@ class NodeProcessTest {
   }
 
   @Test
+  @Tag("slow")
   void nodeThatTakesTooLongIsGivenUp() throws Exception {
     try (NodeProcess node = node(1, "trap '' QUIT; sleep 100")) {
       node.launch();
@@ -100,6 +102,7 @@ class NodeProcessTest {
   }
 
   @Test
+  @Tag("slow")
   void pausedNodeIsStoppedUntilItIsResumed() throws Exception {
     try (NodeProcess node = node(1, SERVES)) {
       node.start();

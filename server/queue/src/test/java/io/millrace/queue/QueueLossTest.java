@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -62,6 +63,7 @@ final class QueueLossTest extends QueueOnTheWire {
   }
 
   @Test
+  @Tag("slow")
   void aLossWithoutConsumersIsNoticedAndRemembered() throws Exception {
     append(List.of("a", "b", "c"), -1);
     trim(2);

@@ -35,6 +35,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -122,6 +123,7 @@ final class ShareGroupWireTest extends QueueOnTheWire {
   }
 
   @Test
+  @Tag("slow")
   void aCompactedTopicGetsNoDeadLetters() throws Exception {
     var settings =
         Map.of("cleanup.policy", "compact", "errors.deadletterqueue.group.enable", "true");
@@ -169,6 +171,7 @@ final class ShareGroupWireTest extends QueueOnTheWire {
   }
 
   @Test
+  @Tag("slow")
   void aFetchWaitsForItsMinimumSize() throws Exception {
     append(List.of("a"), -1);
     client
@@ -281,6 +284,7 @@ final class ShareGroupWireTest extends QueueOnTheWire {
   }
 
   @Test
+  @Tag("slow")
   void theStateTopicIsPruned() throws Exception {
     append(Collections.nCopies(20, "a"), -1);
     assertThat(fetch()).containsExactly("0-19x1");

@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three controllers over one log: commands are decided by the leader, and all hold the same image.
 @Timeout(300)
+@Tag("slow")
 class ControllersTest {
   private final List<Throwable> failures = Collections.synchronizedList(new ArrayList<>());
   private final Host host = new JdkHost((task, failure) -> failures.add(failure));

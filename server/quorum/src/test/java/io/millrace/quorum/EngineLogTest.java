@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// No state that a crash can leave in the engine's files keeps a node from starting; damage to
 /// acknowledged entries does.
 @Timeout(300)
+@Tag("slow")
 final class EngineLogTest {
   private static final int NODE = 1;
   private static final int SECTOR = 512;

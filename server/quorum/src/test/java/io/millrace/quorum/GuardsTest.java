@@ -17,6 +17,7 @@ import java.util.List;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A restarted voter may find less in its directory than it had when it stopped. It must not vote
 /// in that state.
 @Timeout(300)
+@Tag("slow")
 final class GuardsTest {
   private static final int STOPPED = 2;
   private static final List<Quorum.Voter> VOTERS = TestQuorum.voters(1, 2, 3);

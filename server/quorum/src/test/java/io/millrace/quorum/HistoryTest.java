@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// partitioned. Acknowledged records keep their offsets, and all nodes end with the same log. The
 /// engine has its own timing, so a seed reproduces the actions, not their results.
 @Timeout(300)
+@Tag("slow")
 class HistoryTest {
   private static final int STEPS = 60;
   private static final List<Voter> VOTERS = TestQuorum.voters(1, 2, 3);

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Voters that are restored from a backup.
 @Timeout(300)
+@Tag("slow")
 class WitnessesTest {
   private static final List<Quorum.Voter> ALL = TestQuorum.voters(1, 2, 3);
 

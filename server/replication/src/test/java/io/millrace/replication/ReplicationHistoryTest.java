@@ -2,11 +2,13 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Random histories of three replicas: committed records are never lost or changed.
 @Timeout(300)
+@Tag("slow")
 final class ReplicationHistoryTest {
   private static final int SEEDS =
       Integer.getInteger(

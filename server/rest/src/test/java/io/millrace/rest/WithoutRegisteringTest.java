@@ -22,11 +22,13 @@ import org.apache.avro.SchemaBuilder;
 import org.apache.avro.generic.GenericRecord;
 import org.apache.avro.generic.GenericRecordBuilder;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// [SchemaFormats#withoutRegistering], against the registry of a broker.
 @Timeout(120)
+@Tag("slow")
 final class WithoutRegisteringTest {
   private static final TestBroker BROKER = TestBroker.start();
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class S3ContractTest extends JdkStoreContract {
   private final S3Server server;
   private final UUID folder = UUID.randomUUID();

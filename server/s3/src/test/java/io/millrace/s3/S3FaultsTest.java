@@ -28,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The S3 store with wrong settings, a bad network and odd servers.
 @ExtendWith(SharedServer.class)
 @Timeout(120)
+@Tag("slow")
 class S3FaultsTest {
   private static final ByteBuffer LARGE = ByteBuffer.allocate(12 << 20).asReadOnlyBuffer();
   private static final String ETAG = "ETag: \"1\"";

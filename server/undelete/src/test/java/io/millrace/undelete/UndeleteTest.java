@@ -31,12 +31,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Deleted topics come back whole or not at all, whatever happens to the brokers meanwhile.
+@Tag("slow")
 final class UndeleteTest {
   private static final Path DATA = Path.of("/data");
   private static final TopicPartition A = new TopicPartition("a", 0);

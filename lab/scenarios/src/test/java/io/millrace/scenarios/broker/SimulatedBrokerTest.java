@@ -6,11 +6,13 @@ import io.millrace.broker.fixture.SimulatedJvm;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The broker in the simulator: the same seed gives the same run, event by event.
 @Timeout(120)
+@Tag("slow")
 final class SimulatedBrokerTest {
   private static final int SEEDS = 12;
 

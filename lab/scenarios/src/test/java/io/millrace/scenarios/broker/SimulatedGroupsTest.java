@@ -3,11 +3,13 @@ package io.millrace.scenarios.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.SimulatedSeeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Groups in the simulator: see [SimulatedGroupsRun], whose `main` runs any number of seeds.
 @Timeout(300)
+@Tag("slow")
 final class SimulatedGroupsTest {
   private static final int SEEDS = 20;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import io.millrace.workloads.ProductPipeline;
 import io.millrace.workloads.ProductPipeline.Flaw;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Transactions in the simulator: see [SimulatedTransactionsRun], whose `main` runs as many seeds
 /// as one likes.
 @Timeout(300)
+@Tag("slow")
 final class SimulatedTransactionsTest {
   private static final int SEEDS = 10;
 

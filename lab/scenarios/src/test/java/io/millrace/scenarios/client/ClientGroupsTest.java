@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -174,6 +175,7 @@ final class ClientGroupsTest {
   /// One partition has a record to handle, and the other only the offset of an earlier run.
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void quietOffsetsOfFixedPartitionsLastWhileTheProgramRuns(Handling handling) {
     try (ClusterFixture scenario =
         new ClusterFixture(

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Millrace's own client with brokers that are away or behind.
 final class ClientOutageTest {
   @Test
+  @Tag("slow")
   void aClusterThatIsAwayIsReportedAtABoundedRateAndSoIsItsReturn() {
     try (ClusterFixture scenario = new ClusterFixture(3, "num.partitions", "30")) {
       List<String> handled = new ArrayList<>();

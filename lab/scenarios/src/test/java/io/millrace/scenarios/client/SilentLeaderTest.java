@@ -19,11 +19,13 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A leader that falls silent without closing its connections, as when its machine loses power. The
 /// client has its default request timeout of 30 s.
+@Tag("slow")
 class SilentLeaderTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -1,10 +1,12 @@
 package io.millrace.scenarios.cluster;
 
 import io.millrace.broker.fixture.SimulatedSeeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A cluster under faults: see [SimulatedClusterRun].
+@Tag("slow")
 class SimulatedClusterTest {
   private static final int SEEDS = 10;
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A cluster with an object store under faults: see [SimulatedTieringRun].
+@Tag("slow")
 class SimulatedTieringTest {
   private static final int SEEDS = 4;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the checks themselves: the simulated cluster finds every [PlantedBug].
+@Tag("slow")
 class PlantedBugsTest {
   private static final int SEEDS = 1_000;
 

@@ -50,6 +50,7 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// ACLs. Clients on PLAINTEXT are ANONYMOUS and start with no permissions; the administrator
 /// connects to SASL_PLAINTEXT.
 @Timeout(120)
+@Tag("slow")
 final class AccessTest {
   private static final String SECRET = "mystery";
 

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// a top-level error field, the client gets INVALID_REQUEST and may continue; otherwise the
 /// connection is closed.
 @Timeout(60)
+@Tag("slow")
 final class MalformedRequestTest {
   private static final String NULL_ID_AND_TIMEOUT = "00 0000ea60";
 

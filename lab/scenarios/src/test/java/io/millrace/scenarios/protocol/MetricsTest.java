@@ -34,12 +34,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The metrics that a broker serves over HTTP while Kafka's clients use it.
 @Timeout(120)
+@Tag("slow")
 final class MetricsTest {
   private static final String TRAFFIC = "kafka_server_brokertopicmetrics_";
 

@@ -75,6 +75,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +84,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Kafka's own classes can parse each denial sent to a client without permissions.
 @Timeout(120)
+@Tag("slow")
 final class RefusalsTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// working: it serves requests, restarts, and lets the setting be reverted. A failure in a broker
 /// task fails the simulation.
 @Timeout(300)
+@Tag("slow")
 final class SettingsAtTheirEdgesTest {
   /// Addresses and directories, without which nothing starts in the simulator.
   private static final Set<String> PLACES =

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests the checks of queues themselves: [SimulatedQueuesRun] finds every [PlantedQueueBug], as
 /// the anomaly that it causes.
+@Tag("slow")
 class PlantedQueueBugsTest {
   private static final int SEEDS = 1_000;
 

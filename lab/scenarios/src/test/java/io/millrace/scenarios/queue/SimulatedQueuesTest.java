@@ -1,10 +1,12 @@
 package io.millrace.scenarios.queue;
 
 import io.millrace.broker.fixture.SimulatedSeeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A share group in a cluster under faults: see [SimulatedQueuesRun].
+@Tag("slow")
 class SimulatedQueuesTest {
   private static final int SEEDS = 5;
 

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// No deed of an operator makes the schema registry give an ID twice.
@@ -30,6 +31,7 @@ final class RegistryIdsTest {
   private static final String ENABLE = "schema.registry.enable";
 
   @Test
+  @Tag("slow")
   void everyWayToLoseTheSchemasIsRefused() {
     try (StoreCluster site = new StoreCluster(3)) {
       assertThat(register(site, "a")).isEqualTo(1);

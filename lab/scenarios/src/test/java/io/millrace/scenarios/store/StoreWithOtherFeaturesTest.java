@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The store together with moves, defaults, compaction and trims.
@@ -100,6 +101,7 @@ final class StoreWithOtherFeaturesTest {
   }
 
   @Test
+  @Tag("slow")
   void aRestoredTopicKeepsTheDefaultsThatProtectedItsRecords() {
     try (StoreCluster site = new StoreCluster(1, "log.retention.hours", "-1")) {
       site.create("plain", 1, 1, Map.of());
@@ -307,6 +309,7 @@ final class StoreWithOtherFeaturesTest {
   }
 
   @Test
+  @Tag("slow")
   void anIdleClusterUploadsOnlyItsChanges() {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create("wide", 400, 1, Map.of());

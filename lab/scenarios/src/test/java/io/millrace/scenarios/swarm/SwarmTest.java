@@ -1,9 +1,11 @@
 package io.millrace.scenarios.swarm;
 
 import io.millrace.broker.fixture.SimulatedSeeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("slow")
 class SwarmTest {
   private static final int SEEDS = 20;
 

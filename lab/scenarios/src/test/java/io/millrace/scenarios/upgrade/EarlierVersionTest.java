@@ -51,6 +51,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +61,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Data directories written by earlier versions open without loss. `src/test/resources/earlier` has
 /// them, and describes how they were created.
 @Timeout(120)
+@Tag("slow")
 final class EarlierVersionTest {
   private static final Path DIRECTORIES = Path.of("src/test/resources/earlier");
   private static final String PADDING = " " + "x".repeat(40);

@@ -14,6 +14,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -47,6 +48,7 @@ final class BatchFuzzTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void damageIsRefusedAndNothingElseHappens(Compression compression) {
     int accepted = 0;
     for (long seed = 0; seed < ROUNDS; seed++) {
@@ -142,6 +144,7 @@ final class BatchFuzzTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NONE", "LZ4"})
+  @Tag("slow")
   void scannerAndCursorReadAlike(Compression compression) {
     int accepted = 0;
     for (long seed = 0; seed < 10L * ROUNDS; seed++) {
@@ -252,6 +255,7 @@ final class BatchFuzzTest {
   }
 
   @Test
+  @Tag("slow")
   void theQuickCheckAcceptsOnlyWhatTheCursorReads() {
     int accepted = 0;
     for (long seed = 0; seed < 25L * ROUNDS; seed++) {

@@ -21,12 +21,14 @@ import org.apache.kafka.common.compress.ZstdCompression;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.xerial.snappy.Snappy;
 
 /// Decompression bombs, malformed streams, and valid streams as other encoders write them.
+@Tag("slow")
 final class DecompressionTest {
   private static final int LIMIT_BYTES = 4 << 20;
   private static final int BOMB_BYTES = 64 << 20;

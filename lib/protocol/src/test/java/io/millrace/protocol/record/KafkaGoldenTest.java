@@ -20,6 +20,7 @@ import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -218,6 +219,7 @@ final class KafkaGoldenTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void randomBatchesAgreeBothWays(Compression compression) {
     for (long seed = 0; seed < 40; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
@@ -233,6 +235,7 @@ final class KafkaGoldenTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void kafkaReadsEveryLevel(Compression compression) {
     List<TestRecord> records = TestRecord.random(new SplittableRandom(7), 50);
     IntStream levels =
@@ -310,6 +313,7 @@ final class KafkaGoldenTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void recompressedBatchesDifferInNothingElse(Compression source) {
     for (Compression target : Compression.values()) {
       for (Header header : HEADERS) {

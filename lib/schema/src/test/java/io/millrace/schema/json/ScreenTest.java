@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The full validator is the oracle: the screen may pass only what that accepts.
@@ -66,6 +67,7 @@ final class ScreenTest {
           "https://json-schema.org/draft/2020-12/schema");
 
   @Test
+  @Tag("slow")
   void passesOnlyValidData() throws SchemaException {
     int passed = 0;
     int refused = 0;

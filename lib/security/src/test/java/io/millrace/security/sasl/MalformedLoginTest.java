@@ -6,9 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random and corrupted client messages must fail authentication and break nothing.
+@Tag("slow")
 class MalformedLoginTest {
   private static final List<String> GOOD =
       List.of(

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The balancer and the broker modes in a simulated cluster.
@@ -33,6 +34,7 @@ final class BalancerTest {
   }
 
   @Test
+  @Tag("slow")
   void threeBrokersBecomeFiveAndThenFourUnderKills() {
     for (long seed = 0; seed < SEEDS; seed++) {
       try (GrowingCluster test =
@@ -201,6 +203,7 @@ final class BalancerTest {
 
   /// The load writes faster than the throttle allows, so only counting the backlog lets moves end.
   @Test
+  @Tag("slow")
   void movesAreThrottledCanBeCancelledAndEndUnderLoad() {
     try (GrowingCluster test = with("balancer.throttled.rate", "1024")) {
       test.startLoad();

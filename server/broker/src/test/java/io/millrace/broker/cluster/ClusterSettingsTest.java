@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Changes of settings and users in a cluster of three voters and an observer, which authenticate
 /// to each other with the user of a SCRAM line.
+@Tag("slow")
 class ClusterSettingsTest {
   private static final String SETTING = "log.retention.ms";
   private static final byte BROKER = ConfigResource.Type.BROKER.id();

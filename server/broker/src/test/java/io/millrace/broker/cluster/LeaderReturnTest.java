@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A restarted broker gets the partitions back that prefer it as their leader.
@@ -53,6 +54,7 @@ final class LeaderReturnTest {
   }
 
   @Test
+  @Tag("slow")
   void aBrokerThatKeepsCrashingHasToWaitLongerEachTime() {
     try (OneTopicCluster test = start(Map.of())) {
       Node node = test.leader();

@@ -72,12 +72,14 @@ import org.jose4j.jwt.JwtClaims;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which clients the listeners of a running broker authenticate, and for how long.
 @Timeout(120)
+@Tag("slow")
 final class ListenerSecurityTest {
   private static final Path KEYS = Path.of("../../lib/security/src/test/resources/keys");
   private static final String MODULES = "org.apache.kafka.common.security.";

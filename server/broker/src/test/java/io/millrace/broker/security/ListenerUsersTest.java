@@ -28,6 +28,7 @@ import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,6 +169,7 @@ final class ListenerUsersTest {
   }
 
   @Test
+  @Tag("slow")
   void theMetricsKnowTheUsersOfAllListenersAndLimitWrongPasswords() throws Exception {
     assertThat(metricsStatus("shop:pw")).isEqualTo(403);
     List<Integer> statuses = new ArrayList<>();

@@ -38,6 +38,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +186,7 @@ final class QuotaRatesTest {
 
   @ParameterizedTest
   @CsvSource({"7, 1, false", "7, 200, false", "7, 200, true", "4, 1, false", "4, 2, true"})
+  @Tag("slow")
   void topicsOfTheDefaultSize(int version, int topics, boolean reconnects) {
     limit("client-id", "test", "controller_mutation_rate", 2);
     forAMinute(

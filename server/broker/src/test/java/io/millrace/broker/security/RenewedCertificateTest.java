@@ -27,6 +27,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A certificate is replaced repeatedly while clients work and new ones connect. No request fails,
 /// although no client retries.
 @Timeout(180)
+@Tag("slow")
 final class RenewedCertificateTest {
   private static final Path KEYS = Path.of("../../lib/security/src/test/resources/keys");
   private static final int RENEWALS = 4;

@@ -34,6 +34,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -153,6 +154,7 @@ final class StoreChangesTest {
   }
 
   @Test
+  @Tag("slow")
   void nodesRestartWithTheStoresOfANewAuthority() throws Exception {
     configure(2, "");
     start(1, 2);
@@ -214,6 +216,7 @@ final class StoreChangesTest {
   }
 
   @Test
+  @Tag("slow")
   void brokenStoresStopTheStartUntilTheirCopyIsDeleted() throws Exception {
     configure(1, "");
     start(1);
@@ -233,6 +236,7 @@ final class StoreChangesTest {
   }
 
   @Test
+  @Tag("slow")
   void placeholdersAreReplacedByTheProvidersOfTheNode() throws Exception {
     Path allowed = Files.createDirectory(directory.resolve("allowed"));
     Path secrets = Files.writeString(allowed.resolve("secrets"), "pw=secret\nother=hush\n");

@@ -36,6 +36,7 @@ import org.jose4j.jwt.NumericDate;
 import org.jose4j.lang.JoseException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// OAuth authentication, with the test as the token issuer.
 @Timeout(120)
+@Tag("slow")
 final class TokenTest {
   @TempDir static Path directory;
   private static RsaJsonWebKey key;

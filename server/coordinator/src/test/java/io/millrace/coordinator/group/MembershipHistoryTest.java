@@ -27,11 +27,13 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of a group that changes between the protocols. A member that sends its
 /// heartbeats in time is never removed, whatever happens to others; one that does not is removed
 /// within its timeouts.
+@Tag("slow")
 class MembershipHistoryTest {
   private static final int SEEDS = 25 * Integer.getInteger("millrace.rounds", 1);
   private static final int STEPS = 250;

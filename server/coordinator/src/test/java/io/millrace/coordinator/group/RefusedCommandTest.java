@@ -44,6 +44,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A rejected decision leaves no trace, for any command: the group machine behaves like a twin that
@@ -525,6 +526,7 @@ class RefusedCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void aRefusedDecisionLeavesNoTrace() {
     EXAMPLES.forEach(
         (kind, examples) -> {

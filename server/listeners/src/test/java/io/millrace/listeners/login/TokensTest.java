@@ -22,6 +22,7 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.NumericDate;
 import org.jose4j.lang.JoseException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TokensTest {
@@ -99,6 +100,7 @@ class TokensTest {
   }
 
   @Test
+  @Tag("slow")
   void aKeyThatIsNewIsFoundWithTheFirstLogin() throws Exception {
     RsaJsonWebKey old = RsaJwkGenerator.generateJwk(2048);
     old.setKeyId("old");
@@ -117,6 +119,7 @@ class TokensTest {
 
   /// No client authenticates in between, and the issuer fails on the first request.
   @Test
+  @Tag("slow")
   void aWithdrawnKeyEnds() throws Exception {
     RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
     RsaJsonWebKey other = RsaJwkGenerator.generateJwk(2048);

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -76,6 +77,7 @@ final class RequestMemoryTest {
 
   /// As often as a connection that stays open may send a large request.
   @Test
+  @Tag("slow")
   void largeBuffersAreFreedWhenTheyAreGivenBack() throws Exception {
     RequestMemory memory = new RequestMemory(64L * KIB * KIB);
     for (int i = 0; i < 1000; i++) {

@@ -16,6 +16,7 @@ import org.apache.kafka.coordinator.group.GroupConfig;
 import org.apache.kafka.server.config.DynamicBrokerConfig;
 import org.apache.kafka.server.metrics.ClientMetricsConfigs;
 import org.apache.kafka.storage.internals.log.LogConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares our settings tables with those of the Kafka version whose protocol we speak: names,
@@ -129,6 +130,7 @@ class ConfigDriftTest {
   }
 
   @Test
+  @Tag("slow")
   void brokerSettingsAreThoseOfKafka() {
     compare(
         BrokerConfigs.table(), new TreeMap<>(kafka.server.KafkaConfig.configDef().configKeys()));

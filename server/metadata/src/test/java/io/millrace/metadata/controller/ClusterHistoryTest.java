@@ -35,11 +35,13 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of clusters whose brokers join, leave, crash, lose unflushed data, are fenced
 /// spuriously, hand over, and receive reassignments. Every cleanly elected leader must have all
 /// committed records.
+@Tag("slow")
 class ClusterHistoryTest {
   private static final int SEEDS = 80;
   private static final int STEPS = 250;

@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Random histories of commands: replay, a snapshot and a comparison of images must all agree with
 /// the live image.
+@Tag("slow")
 class HistoryTest {
   private static final int SEEDS = 60;
   private static final int COMMANDS = 60;

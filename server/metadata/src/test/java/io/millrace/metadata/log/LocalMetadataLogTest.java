@@ -28,6 +28,7 @@ import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -152,6 +153,7 @@ class LocalMetadataLogTest {
 
   /// Case B: a crash may leave any part of the last append, and zeros for any sectors of it.
   @Test
+  @Tag("slow")
   void anAppendThatWasCutShortIsCutOff() throws Exception {
     List<ClusterImage> images = write(3, 12, 1 << 20);
     ClusterImage before = images.get(images.size() - 2);

@@ -33,6 +33,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.assertj.core.util.Throwables;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,7 @@ final class JournalTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Execution(ExecutionMode.CONCURRENT)
+  @Tag("slow")
   void flushedRecordsOutliveTheLossOfPower(long seed) {
     run(seed, 4_000);
   }
@@ -88,6 +90,7 @@ final class JournalTest {
   /// The test above must detect each of these bugs, which proves that it can fail.
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void plantedBugsAreFound(JournalBug bug) throws ReflectiveOperationException {
     LongConsumer run = bug.plantIn(Run.class);
     // The seeds before 71 do not find this bug, and take half a minute.

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +63,7 @@ final class FullDiskTest {
   }
 
   @Test
+  @Tag("slow")
   void anyOperationMayFindNoRoom() throws IOException {
     int operation = 1;
     while (isReached(operation, operation % 2 == 0)) {

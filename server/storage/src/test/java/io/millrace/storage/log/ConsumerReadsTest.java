@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Logs with batches that compaction has emptied or thinned out, copied as a follower gets them.
@@ -34,6 +35,7 @@ class ConsumerReadsTest {
   private static final Path PATH = Path.of("/data");
 
   @Test
+  @Tag("slow")
   void aResponseHasARecordWhereverOneFollows() {
     for (long seed = 0; seed < 30L * Integer.getInteger("millrace.rounds", 1); seed++) {
       SplittableRandom random = new SplittableRandom(seed);

@@ -23,12 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random operations on a log, checked against a list of the appended records. Before each
 /// reopening the log is either closed cleanly or crashes (the test continues on a copy of the
 /// directory); a crash may also lose part of the unflushed data.
+@Tag("slow")
 final class OracleTest {
   private static final List<Compression> CODECS = List.of(Compression.values());
 

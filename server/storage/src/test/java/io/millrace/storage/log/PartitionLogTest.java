@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -466,6 +467,7 @@ final class PartitionLogTest {
   /// A batch header locates the next batch, and the checksum covers only part of it. No flipped bit
   /// may make readers skip existing records.
   @Test
+  @Tag("slow")
   void aDamagedHeaderDoesNotHideWhatComesAfterIt(@TempDir Path path) throws IOException {
     int batches = 6;
     Path original = path.resolve("original");

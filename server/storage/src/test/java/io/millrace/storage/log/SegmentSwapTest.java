@@ -25,10 +25,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Power is lost, or the process dies, at any moment of a compaction while the log is appended to:
 /// afterwards the log is intact, and compaction resumes.
+@Tag("slow")
 class SegmentSwapTest {
   private static final int SEEDS = 40 * Integer.getInteger("millrace.rounds", 1);
   private static final Path PATH = Path.of("/data");

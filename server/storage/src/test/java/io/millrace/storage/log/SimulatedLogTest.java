@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Logs in the simulator: flushed records survive a power loss, and a seed replays a run.
@@ -40,6 +41,7 @@ final class SimulatedLogTest {
   private final int[] flushed = new int[PARTITIONS];
 
   @Test
+  @Tag("slow")
   void flushedBatchesOutliveTheLossOfPower() {
     for (long seed = 1; seed <= 8 * Integer.getInteger("millrace.rounds", 1); seed++) {
       run(seed);

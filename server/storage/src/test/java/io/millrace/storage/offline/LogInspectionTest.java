@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,6 +117,7 @@ final class LogInspectionTest {
   }
 
   @Test
+  @Tag("slow")
   void saysWhatAStartFinds() throws IOException {
     int damaged = 0;
     for (int seed = 0; seed < SEEDS; seed++) {

@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The effects of a crash on the last write, byte by byte.
+@Tag("slow")
 final class CrashTest {
   /// `build/test long` tests every position; other runs use a step that cycles through the
   /// positions in a byte or field.

@@ -34,6 +34,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +84,7 @@ final class JournalDamageTest {
   @ParameterizedTest
   @MethodSource("seeds")
   @Execution(ExecutionMode.CONCURRENT)
+  @Tag("slow")
   void nothingIsLostInSilence(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     boolean losesPower = seed % 2 == 0;

@@ -29,6 +29,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -170,6 +171,7 @@ final class JournalReplayTest {
   }
 
   @Test
+  @Tag("slow")
   void aWriteThatIsInterruptedAtAnyByteIsNoDamage() throws IOException {
     append("one ", "1 ");
     Path before = crashed(0);

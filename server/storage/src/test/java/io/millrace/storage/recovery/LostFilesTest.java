@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ final class LostFilesTest {
   @TempDir Path temporary;
 
   @Test
+  @Tag("slow")
   void noOffsetIsGivenTwice() throws IOException {
     for (long seed = 1; seed <= ROUNDS; seed++) {
       try {

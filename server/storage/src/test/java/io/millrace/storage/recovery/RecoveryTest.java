@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each case of [RecoveryCase]. A crash is a copy of the directory while it is in use; the test
 /// then damages the copy by hand.
+@Tag("slow")
 final class RecoveryTest {
   /// Segments of three batches of one record.
   private static final LogConfig CONFIG =

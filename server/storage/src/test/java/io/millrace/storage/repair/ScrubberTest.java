@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The check of cold data in the background.
@@ -86,6 +87,7 @@ final class ScrubberTest {
 
   /// 30 batches of 373 bytes at 100 bytes per second, after a minute of rest.
   @Test
+  @Tag("slow")
   void takesItsTimeAndGoesOnAfterARestart() {
     directory.scrubWith(new ScrubOptions(100, Duration.ofDays(7)));
     simulation.runFor(Duration.ofSeconds(60 + 80));

@@ -27,6 +27,7 @@ import org.apache.kafka.storage.internals.checkpoint.OffsetCheckpointFile;
 import org.apache.kafka.storage.internals.checkpoint.PartitionMetadataFile;
 import org.apache.kafka.storage.internals.log.EpochEntry;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ final class KafkaDumpTest {
   @TempDir Path path;
 
   @Test
+  @Tag("slow")
   void dumpLogSegmentsReadsEverything() throws Exception {
     List<Compression> codecs = List.of(Compression.values());
     LogConfig config =

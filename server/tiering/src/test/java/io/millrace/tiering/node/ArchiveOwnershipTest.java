@@ -10,6 +10,7 @@ import io.millrace.protocol.message.RestoreClusterResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +55,7 @@ final class ArchiveOwnershipTest {
   /// A copy that starts at once may even be taken for the original.
   @ParameterizedTest
   @CsvSource({"true, 0", "true, 5", "false, 0", "false, 5"})
+  @Tag("slow")
   void aCopyBesideTheClusterDeletesNothingOfIt(String hasBackup, int secondsLater) {
     try (StoreCluster site =
         new StoreCluster(1, "backup.history.ms", "0", "backup.enable", hasBackup)) {

@@ -24,11 +24,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A simulated cluster is lost with all its disks, and restored.
+@Tag("slow")
 final class BackupTest {
   private static final TopicPartition PLAIN = new TopicPartition("plain", 0);
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +44,7 @@ final class RestoreLossesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"delete", "compact"})
+  @Tag("slow")
   void theRecordsAroundALostObjectAreRestoredAndBackedUpAgain(String policy) {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create("plain", 1, 1, Map.of("cleanup.policy", policy));

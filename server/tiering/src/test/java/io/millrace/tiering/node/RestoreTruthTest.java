@@ -19,11 +19,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A restore says "complete" only if it is, whatever has happened to the cluster before.
+@Tag("slow")
 final class RestoreTruthTest {
   private static final TopicPartition PLAIN = new TopicPartition("plain", 0);
   private static final Map<String, String> COMPACTED =

@@ -29,12 +29,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tiered topics in the simulator. The first tests each repeat a fault that Kafka or one of its
 /// plugins has had.
+@Tag("slow")
 final class TieredStorageTest {
   private static final TopicPartition COLD = new TopicPartition("cold", 0);
 

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -253,6 +254,7 @@ final class ProduceTest {
   @EnumSource(
       value = Compression.class,
       names = {"GZIP", "ZSTD"})
+  @Tag("slow")
   void whatCompressesAThousandfoldIsStored(Compression codec) throws Exception {
     String topic = "dense-" + codec.configName();
     client.create(topic);

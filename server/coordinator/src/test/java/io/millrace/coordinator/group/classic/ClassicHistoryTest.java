@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random histories of members, commits, transactions, time and reloads.
+@Tag("slow")
 final class ClassicHistoryTest {
   private static final int STEPS = 400;
   private static final int SEEDS = 30;

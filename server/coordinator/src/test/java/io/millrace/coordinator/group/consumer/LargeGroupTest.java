@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -190,6 +191,7 @@ class LargeGroupTest {
   /// Takes a second or two; it took minutes when every member was compared with every topic.
   @Test
   @Timeout(60)
+  @Tag("slow")
   void hundredsOfMembersShareThousandsOfTopics() {
     List<String> names = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {

@@ -136,6 +136,7 @@ final class PlannerTest {
   }
 
   @Test
+  @Tag("slow")
   void randomClustersComeToRestWithoutBreakingRules() {
     for (long seed = 0; seed < SEEDS; seed++) {
       try {
@@ -183,6 +184,7 @@ final class PlannerTest {
   }
 
   @Test
+  @Tag("slow")
   void hundredBrokersGrowByAQuarter() {
     grow(100, 10_000);
   }
