@@ -3,6 +3,7 @@ package io.millrace.checker;
 import io.millrace.checker.Action.Work;
 import io.millrace.checker.Anomaly.Kind;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,6 +44,9 @@ final class TransactionCycles implements Pass {
   }
 
   private static void addReads(Views views, Graph graph) {
+    // Asking for each read would take quadratic time in a large poll.
+    BitSet vertices = new BitSet();
+    views.operations().forEach(each -> vertices.set(each.id(), isVertex(views, each)));
     for (Views.KeyView key : views.keys()) {
       for (List<Views.Reading> readings : key.reads()) {
         for (Views.Reading reading : readings) {
@@ -50,8 +54,8 @@ final class TransactionCycles implements Pass {
           Views.Written written = key.writer(reading.read().value());
           if (written != null
               && reading.done().work().readsCommitted()
-              && isVertex(views, reader)
-              && isVertex(views, written.done().operation())) {
+              && vertices.get(reader.id())
+              && vertices.get(written.done().operation().id())) {
             graph.add(written.done().operation().id(), reader.id());
           }
         }
