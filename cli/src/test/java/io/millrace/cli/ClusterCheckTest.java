@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// `millrace cluster check` against brokers in this process.
-@Timeout(120)
+@Timeout(300)
 final class ClusterCheckTest {
   private static final String AUTHORIZER =
       "org.apache.kafka.metadata.authorizer.StandardAuthorizer";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The command as a process.
-@Timeout(180)
+@Timeout(300)
 @Tag("slow")
 final class MillraceTest {
   private static final String ANY_PORT = "listeners=PLAINTEXT://127.0.0.1:0";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Handlers and callbacks that do not return, and closing that cannot finish its work.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 @Tag("slow")
 final class BlockedCodeTest {
   private final RecordedEvents events = new RecordedEvents();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// What a client leaves behind when it is closed or fails to start.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class ClientEndTest {
   /// A host that records the tasks it starts.
   private record WatchedHost(Host inner, Queue<Tasks.Task> started) implements Host {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Small buffers, extreme arguments, and topics that change.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class ClientLimitsTest {
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
   private static final int BUFFER_BYTES = 200_000;

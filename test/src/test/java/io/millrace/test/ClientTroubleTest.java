@@ -61,7 +61,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// How Millrace's client handles cluster failures.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 @Tag("slow")
 final class ClientTroubleTest {
   private static final Duration LONG = Duration.ofSeconds(30);

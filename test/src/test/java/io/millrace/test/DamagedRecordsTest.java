@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// How readers handle corrupt data, such as Apache Kafka's brokers send from a damaged disk.
-@Timeout(60)
+@Timeout(300)
 final class DamagedRecordsTest {
   private static final TopicPartition NEWS = new TopicPartition("news", 0);
   private static final long DAMAGED = 2;

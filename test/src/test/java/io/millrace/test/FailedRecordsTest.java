@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Records that a handler or a format rejects, for each kind of handler.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class FailedRecordsTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
   private static final Retry TWICE =

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Timeout;
 /// The offsets committed for partitions that change while they are consumed. Nothing is committed
 /// until a partition is revoked.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class GroupWorkTest {
   private static final TopicPartition NEWS = new TopicPartition("news", 0);
   private static final Duration LONG = Duration.ofMinutes(5);

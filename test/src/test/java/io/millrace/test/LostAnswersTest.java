@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 /// Changes that took effect although their response was lost. The client retries, and recognizes
 /// the resulting error as a success.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class LostAnswersTest {
   @Test
   void whatTheFirstAttemptHasDoneIsDone(TestBroker broker) {

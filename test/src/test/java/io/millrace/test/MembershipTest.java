@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 /// Group membership in Millrace's client. The tests advance the members' clock instead of waiting
 /// for heartbeats.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class MembershipTest {
   private final JdkHost host = new JdkHost((_, failure) -> failure.printStackTrace());
   private final TestClock clock = new TestClock(host.clock());

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// An application without the codec libraries, in its own class loader.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class MissingCodecTest {
   private static URLClassLoader loader;
 

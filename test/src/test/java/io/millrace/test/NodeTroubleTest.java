@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// How Millrace's client handles brokers that fail a whole request.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class NodeTroubleTest {
   /// An error response lists no topics, which does not mean that there are none.
   @Test

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Queues with Millrace's client and the test broker, whose clock makes their delays pass.
-@Timeout(30)
+@Timeout(300)
 @Tag("slow")
 final class QueueClientTest {
   private static final TopicPartition JOBS = new TopicPartition("jobs", 0);

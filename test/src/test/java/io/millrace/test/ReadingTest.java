@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Reading without a group.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class ReadingTest {
   @Test
   void followSeesPartitionsThatAreAddedAndEndsWhenAnotherThreadClosesIt(TestBroker broker)

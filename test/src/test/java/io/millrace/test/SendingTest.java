@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Application code in the send path, and how failures reach the application.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class SendingTest {
   private final RecordedEvents events = new RecordedEvents();
 

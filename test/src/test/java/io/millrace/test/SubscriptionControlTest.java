@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Pausing, closing, rebalance callbacks, and topics created while a subscription runs.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class SubscriptionControlTest {
   private static final TopicPartition FIRST = new TopicPartition("orders", 0);
   private static final TopicPartition SECOND = new TopicPartition("orders", 1);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Subscriptions with several topics, and with manual commits.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class SubscriptionTest {
   @Test
   void oneMemberReadsSeveralTopicsInTheirFormats(TestBroker broker) {

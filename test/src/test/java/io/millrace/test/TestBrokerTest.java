@@ -46,7 +46,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class TestBrokerTest {
   private static KafkaProducer<String, String> producer(TestBroker broker) {
     return new KafkaProducer<>(

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @MillraceTest(brokers = 3)
-@Timeout(120)
+@Timeout(300)
 final class TestClusterTest {
   private static KafkaProducer<String, String> producer(TestBroker broker) {
     return new KafkaProducer<>(

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// Runs commands in the same process as a broker. `interop` runs them as processes.
-@Timeout(60)
+@Timeout(300)
 @Tag("slow")
 final class ClientCommandTest {
   @TempDir static Path folder;

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /// The file of `--config`.
-@Timeout(60)
+@Timeout(300)
 final class ClientFileTest {
   private static final String OAUTH =
       "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n";

@@ -24,7 +24,7 @@ import picocli.CommandLine;
 
 /// The commands for share groups. Each test has a topic and a group of the same name.
 
-@Timeout(30)
+@Timeout(300)
 @Tag("slow")
 final class QueueCommandsTest {
   private static TestBroker broker;

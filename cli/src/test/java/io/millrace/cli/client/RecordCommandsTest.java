@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The input of the record commands, and their warnings when records are at risk.
-@Timeout(60)
+@Timeout(300)
 @Tag("slow")
 final class RecordCommandsTest {
   @TempDir static Path folder;

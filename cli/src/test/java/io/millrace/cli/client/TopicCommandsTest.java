@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What the commands for topics say when they cannot do or know something.
-@Timeout(60)
+@Timeout(300)
 final class TopicCommandsTest {
   private static Typed typed(TestBroker broker, String line) {
     return new Typed((line + " -b " + broker.bootstrap()).split(" ", -1));

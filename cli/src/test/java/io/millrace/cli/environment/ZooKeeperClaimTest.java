@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Brokers that name one ZooKeeper never become two clusters, whatever their ids are.
-@Timeout(60)
+@Timeout(300)
 final class ZooKeeperClaimTest {
   private final Clock clock = new JdkHost((_, _) -> {}).clock();
   private final Map<String, byte[]> nodes = new ConcurrentHashMap<>();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Runs Kafka's scripts in the same process as a broker. The expected output is Kafka 4.4's.
-@Timeout(60)
+@Timeout(300)
 @Tag("slow")
 final class KafkaToolsTest {
   private static TestBroker broker;

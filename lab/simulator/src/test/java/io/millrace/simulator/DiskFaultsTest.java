@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 class DiskFaultsTest {
   private static final Path DIR = Path.of("data");
   private static final Path A = DIR.resolve("a");

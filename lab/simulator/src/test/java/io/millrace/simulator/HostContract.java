@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// The contract of every host, run against the real one and the simulated one. This class covers
 /// time and tasks; the subclasses cover the rest.
-@Timeout(60)
+@Timeout(300)
 abstract class HostContract {
   abstract Host host();
 

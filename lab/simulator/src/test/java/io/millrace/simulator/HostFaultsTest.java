@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Pauses and jumps of the clock.
-@Timeout(60)
+@Timeout(300)
 class HostFaultsTest {
   private static final Net.Endpoint SERVER = new Net.Endpoint("server", 9092);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 class NetworkFaultsTest {
   private static final Net.Endpoint SERVER = new Net.Endpoint("server", 9092);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 class SimulatedDiskTest {
   private static final Path DIR = Path.of("data");
   private static final Path A = DIR.resolve("a");

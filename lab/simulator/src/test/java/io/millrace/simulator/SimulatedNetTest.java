@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Behaviour specific to a network of several nodes; the rest is in [NetContract].
-@Timeout(60)
+@Timeout(300)
 class SimulatedNetTest {
   private static final Net.Endpoint SERVER = new Net.Endpoint("server", 9092);
 

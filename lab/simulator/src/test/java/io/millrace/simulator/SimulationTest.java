@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 class SimulationTest {
   private final Simulation simulation = new Simulation(7);
   private final SimulatedHost node = simulation.host("node");

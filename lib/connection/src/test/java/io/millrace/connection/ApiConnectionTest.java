@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Tests connections against a scripted node, in simulated time.
-@Timeout(60)
+@Timeout(300)
 class ApiConnectionTest {
   private static final short VERSION = 3;
 

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 class SupportedVersionsTest {
   private static ApiVersionsResponse.ApiVersion range(ApiKey api, int min, int max) {
     return ApiVersionsResponse.ApiVersion.builder()

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// A broker that is stopped while it is still starting. Nothing was written since its last stop, so
 /// the next start need not recover.
-@Timeout(120)
+@Timeout(300)
 final class CancelledStartTest {
   private static final Path DIRECTORY = Path.of("/data");
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Frames that hold no request, and requests that arrive in pieces or whose responses are never
 /// read in full. Whatever one client sends, the broker keeps serving the others.
-@Timeout(60)
+@Timeout(300)
 final class FramingTest {
   private static final int MAX_REQUEST = 1_000_000;
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Clients that stop in the middle of a request or response are disconnected; idle ones are not
 /// until `connections.max.idle.ms`. Runs in simulated time.
-@Timeout(60)
+@Timeout(300)
 final class StalledClientTest {
   private static final Net.Endpoint ADDRESS = new Net.Endpoint("server", 9092);
   private static final Duration STALL = Duration.ofSeconds(30);

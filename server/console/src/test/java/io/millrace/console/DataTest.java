@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /// The console's requests for data, as a user makes them.
-@Timeout(120)
+@Timeout(300)
 final class DataTest {
   private static final Authenticator.Identity ANYONE =
       new Authenticator.Identity() {

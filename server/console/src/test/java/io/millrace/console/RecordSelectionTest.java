@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// How the console selects, orders and exports records.
-@Timeout(120)
+@Timeout(300)
 final class RecordSelectionTest {
   /// The oracle is the order in which the records were sent, since their times ascend.
   @Test

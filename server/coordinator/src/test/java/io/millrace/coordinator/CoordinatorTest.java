@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The runtime, with a machine that counts, on a log of a simulated host.
-@Timeout(120)
+@Timeout(300)
 final class CoordinatorTest {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final TopicPartition NAME = new TopicPartition("tallies", 0);

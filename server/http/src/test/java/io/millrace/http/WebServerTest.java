@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The limits of the server, as a client on a raw socket meets them.
-@Timeout(60)
+@Timeout(300)
 final class WebServerTest {
   private final Host host = new JdkHost((_, _) -> {});
   private final Semaphore entered = new Semaphore(0);

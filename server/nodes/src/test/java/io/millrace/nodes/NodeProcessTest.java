@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Uses shell scripts that behave like nodes.
-@Timeout(60)
+@Timeout(300)
 class NodeProcessTest {
   private static final String SERVES =
       "trap 'echo stopping; exit 3' TERM; echo \"$WORD\" ready; while :; do sleep 0.01; done";

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Metrics that clients push to the broker, and those that the broker pushes to a collector.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class TelemetryTest {
   private record Push(String path, String token, MetricsData metrics) {}

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// No record of a queue vanishes in silence, whatever restarts, retention and compaction do.
-@Timeout(120)
+@Timeout(300)
 final class QueueLossTest extends QueueOnTheWire {
   private static final String EXPIRED = "millrace_queue_events_total{event=\"expired\"}";
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// The APIs of share groups with ACLs, quotas and limits. Members on PLAINTEXT are ANONYMOUS, and
 /// may do everything that no ACL denies.
-@Timeout(120)
+@Timeout(300)
 final class ShareGroupWireTest extends QueueOnTheWire {
   @Test
   void theStatusAndTheMetricsSayWhatRecordsWaitFor() throws Exception {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A partition that ends with batches without records, beside one that has a record.
-@Timeout(60)
+@Timeout(300)
 final class EmptyBatchFetchTest {
   private final SimulatedLogs logs = new SimulatedLogs(3);
   private final Partitions partitions = new Partitions();

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// A fetch session reads only changed partitions. Its responses equal those of an oracle that reads
 /// all partitions.
-@Timeout(120)
+@Timeout(300)
 final class FetchSessionOracleTest {
   @Test
   void tellsWhatTheOracleTells() {

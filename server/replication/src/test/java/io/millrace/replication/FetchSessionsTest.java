@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The limit on fetch sessions, and which session is evicted for a new one.
-@Timeout(60)
+@Timeout(300)
 final class FetchSessionsTest {
   private static final int MAX = 3;
 

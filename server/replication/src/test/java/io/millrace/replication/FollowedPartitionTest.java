@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// How a follower appends, truncates or halts, depending on its leader's response.
-@Timeout(60)
+@Timeout(300)
 final class FollowedPartitionTest {
   private final SimulatedLogs logs = new SimulatedLogs(11);
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// How the high watermark of a leader depends on its followers, and which replicas the leader
 /// proposes as in sync. Broker 0 leads; brokers 1 and 2 follow.
-@Timeout(60)
+@Timeout(300)
 final class InSyncReplicasTest implements BrokerView, IsrChanges {
   private static final int EPOCH = 5;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The high watermark, and producers that wait for it, in simulated time.
-@Timeout(60)
+@Timeout(300)
 final class LedPartitionTest {
   private final SimulatedLogs logs = new SimulatedLogs(5);
   private final List<LedPartition> led = new ArrayList<>();

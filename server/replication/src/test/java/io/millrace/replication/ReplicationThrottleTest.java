@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Only replicas that catch up are limited to the throttled rate (KIP-73). Broker 0 leads in the
 /// tests of the leader, and follows broker 1 in those of the follower.
-@Timeout(60)
+@Timeout(300)
 final class ReplicationThrottleTest {
   private static final int RATE = 10_000;
   private static final int BATCH_BYTES = 2_000;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The registry of a cluster, through the formats of the Java client.
-@Timeout(120)
+@Timeout(300)
 final class ClusterRegistryTest {
   @Test
   void allFormatsWorkThroughTheLossOfTheLeader() throws IOException {

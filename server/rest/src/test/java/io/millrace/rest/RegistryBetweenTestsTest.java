@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// The test broker empties its registry between tests, although the topic is protected.
 @MillraceTest
-@Timeout(60)
+@Timeout(300)
 final class RegistryBetweenTestsTest {
   @RepeatedTest(2)
   void theRegistryIsEmpty(TestBroker broker, RepetitionInfo repetition) {

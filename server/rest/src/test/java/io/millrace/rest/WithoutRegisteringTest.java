@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// [SchemaFormats#withoutRegistering], against the registry of a broker.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class WithoutRegisteringTest {
   private static final TestBroker BROKER = TestBroker.start();

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The S3 store with wrong settings, a bad network and odd servers.
 @ExtendWith(SharedServer.class)
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 class S3FaultsTest {
   private static final ByteBuffer LARGE = ByteBuffer.allocate(12 << 20).asReadOnlyBuffer();

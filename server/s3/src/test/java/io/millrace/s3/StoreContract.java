@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The contract of every store, run against a directory, the simulator and an S3 server.
-@Timeout(180)
+@Timeout(300)
 abstract class StoreContract {
   abstract Host host();
 

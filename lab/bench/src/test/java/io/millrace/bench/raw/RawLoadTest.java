@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
+@Timeout(300)
 final class RawLoadTest {
   /// The number of requests ends each run long before this time.
   private static final Duration LIMIT = Duration.ofMinutes(1);

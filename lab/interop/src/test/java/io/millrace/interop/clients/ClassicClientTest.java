@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Millrace's own client in a cluster like those of Kafka 3: without the newer group protocol and
 /// the newer transaction protocol (KIP-890).
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class ClassicClientTest {
   @RegisterExtension

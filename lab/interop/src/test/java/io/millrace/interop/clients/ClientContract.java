@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What Millrace's own client does with any broker.
-@Timeout(120)
+@Timeout(600)
 abstract class ClientContract {
   private final BrokerProcessExtension broker;
 

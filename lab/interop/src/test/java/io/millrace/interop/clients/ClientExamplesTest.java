@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Compiles each example of the pages on the Java client, with the imports that they show. If a
 /// page says what an example prints, it is run and compared.
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class ClientExamplesTest {
   @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.with();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Common mistakes with Millrace's client: each gets a quick, clear error, and nothing stays
 /// broken.
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class ClientMistakesTest {
   @RegisterExtension

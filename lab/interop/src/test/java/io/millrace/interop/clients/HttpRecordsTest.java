@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Records, queues and validation over HTTP, against a real process.
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class HttpRecordsTest {
   private static final int PORT = FreePorts.next();

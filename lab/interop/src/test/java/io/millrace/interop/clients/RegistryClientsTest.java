@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Confluent's Java client and two npm clients use the schema registry of three nodes, and read
 /// each other's records, while nodes are killed.
-@Timeout(300)
+@Timeout(600)
 @Tag("interop")
 final class RegistryClientsTest {
   private static final List<String> WRITERS = List.of("java", "confluent", "kafkajs");

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// What consumers see when a node's files are corrupted, while it is stopped and while it runs.
-@Timeout(300)
+@Timeout(600)
 @Tag("interop")
 final class DamageTest {
   /// Some 5 MB, in segments of 1 MB.

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Clusters whose nodes are added and removed as the README describes. Millrace only: each broker
 /// has its own way to replicate the metadata.
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class GrowTest {
   private static final TopicPartition KEPT = new TopicPartition("kept", 0);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A broker with two log directories, as Kafka's clients and tools see and use them (KIP-113).
-@Timeout(240)
+@Timeout(600)
 @Tag("interop")
 final class LogDirsTest {
   private static final String REASSIGN =

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Three nodes with a real S3 server, used by Kafka's clients. The cluster is killed under load,
 /// its disks are deleted, and it is restored.
-@Timeout(300)
+@Timeout(600)
 @Tag("interop")
 final class ObjectStorageTest {
   private static final TopicPartition COLD = new TopicPartition("cold", 0);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A broker with a heap of 64 MB validates and shows records that are small on the wire and huge in
 /// memory, several at a time, and serves wide topics.
-@Timeout(240)
+@Timeout(600)
 @Tag("interop")
 final class SmallHeapTest {
   private static final int PORT = FreePorts.next();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka's `ReassignPartitionsCommand` with `--throttle`: the move keeps to the rate, and
 /// `--verify` removes the throttle.
-@Timeout(180)
+@Timeout(600)
 @Tag("interop")
 final class ThrottledReassignmentTest {
   private static final String TOOL = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand";

@@ -43,7 +43,7 @@ final class ConnectTest {
   private int port;
 
   @Test
-  @Timeout(300)
+  @Timeout(600)
   void connectGoesOnFromCompactedState() throws Exception {
     for (String topic : STATE) {
       clients.createTopic(

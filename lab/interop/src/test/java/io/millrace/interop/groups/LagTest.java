@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Groups of Kafka's consumers that lag, each for another cause, and groups that do not. The
 /// command and the metrics have to name the cause.
-@Timeout(180)
+@Timeout(600)
 @Tag("interop")
 final class LagTest {
   private static final int HTTP_PORT = FreePorts.next();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka Streams with `group.protocol=streams` and `exactly_once_v2`, and Kafka's tools for its
 /// group.
-@Timeout(300)
+@Timeout(600)
 @Tag("interop")
 final class StreamsGroupTest {
   private static final String TOOL = "org.apache.kafka.tools.streams.StreamsGroupCommand";

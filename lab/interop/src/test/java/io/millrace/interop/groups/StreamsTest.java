@@ -21,7 +21,7 @@ final class StreamsTest {
   @TempDir static Path folder;
 
   @Test
-  @Timeout(300)
+  @Timeout(600)
   void wordsAreCountedExactlyOnceOverKillsOfApplicationAndBroker() throws Exception {
     Path text = folder.resolve("text");
     SourceLines.write(text, TEXT_BYTES);

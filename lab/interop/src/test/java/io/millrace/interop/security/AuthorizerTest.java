@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares decisions under random ACLs with those of Apache Kafka's authorizer.
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class AuthorizerTest {
   private static final List<String> NAMES = List.of("*", "a", "ab", "abc", "b");

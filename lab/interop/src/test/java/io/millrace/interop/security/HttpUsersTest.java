@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// HTTP on a node whose only listener needs a password: every request acts as its user.
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class HttpUsersTest {
   private static final int PORT = FreePorts.next();

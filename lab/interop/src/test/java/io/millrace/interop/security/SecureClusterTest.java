@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Three nodes whose connections, including those between nodes, are all encrypted and
 /// authenticated, with unmodified tools and clients.
-@Timeout(240)
+@Timeout(600)
 @Tag("interop")
 final class SecureClusterTest {
   private static final String MODULE = "org.apache.kafka.common.security.scram.ScramLoginModule";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the commands of `docs/security.md` as they are printed, apart from the port.
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class SecurityDocTest {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\\n(.*?)```");

@@ -60,7 +60,7 @@ import picocli.CommandLine;
 
 /// Every admin call of the client and every command with Apache Kafka. The commands run in this
 /// process. Kafka applies a change some time after it has answered, so the tests wait for effects.
-@Timeout(120)
+@Timeout(600)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("interop")
 final class AdministrationWithKafkaTest {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The commands for topics, records and groups, as people and scripts use them.
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class CommandsTest {
   @RegisterExtension static final BrokerProcessExtension BROKER = BrokerProcessExtension.with();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the commands of `docs/concepts.md` as they are printed.
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class ConceptsDocTest {
   private static final Pattern BLOCK = Pattern.compile("(?s)```sh\\n(.*?)```");

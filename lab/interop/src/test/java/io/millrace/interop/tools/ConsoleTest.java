@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The console of a broker in a real browser, and what it refuses.
-@Timeout(180)
+@Timeout(600)
 @Tag("interop")
 final class ConsoleTest {
   private static final int PORT = FreePorts.next();

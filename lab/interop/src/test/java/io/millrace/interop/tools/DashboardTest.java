@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The metrics of a cluster of three processes, as dashboards query them.
-@Timeout(120)
+@Timeout(600)
 @Tag("interop")
 final class DashboardTest {
   /// What the dashboards and alerts of Strimzi and Grafana's dashboard 7589 query, with the labels

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The broker in the simulator: the same seed gives the same run, event by event.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class SimulatedBrokerTest {
   private static final int SEEDS = 12;

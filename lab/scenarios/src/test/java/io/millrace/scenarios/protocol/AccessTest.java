@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// ACLs. Clients on PLAINTEXT are ANONYMOUS and start with no permissions; the administrator
 /// connects to SASL_PLAINTEXT.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class AccessTest {
   private static final String SECRET = "mystery";

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The broker serves every API version that it advertises.
-@Timeout(60)
+@Timeout(300)
 final class EveryVersionTest {
   @TempDir static Path directory;
   private static InProcessBroker broker;

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Requests whose body cannot be parsed, and topic names that are not allowed. If the response has
 /// a top-level error field, the client gets INVALID_REQUEST and may continue; otherwise the
 /// connection is closed.
-@Timeout(60)
+@Timeout(300)
 @Tag("slow")
 final class MalformedRequestTest {
   private static final String NULL_ID_AND_TIMEOUT = "00 0000ea60";

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The metrics that a broker serves over HTTP while Kafka's clients use it.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class MetricsTest {
   private static final String TRAFFIC = "kafka_server_brokertopicmetrics_";

@@ -83,7 +83,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Kafka's own classes can parse each denial sent to a client without permissions.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class RefusalsTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);

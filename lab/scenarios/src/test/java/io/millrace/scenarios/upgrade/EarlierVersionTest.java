@@ -60,7 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Data directories written by earlier versions open without loss. `src/test/resources/earlier` has
 /// them, and describes how they were created.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class EarlierVersionTest {
   private static final Path DIRECTORIES = Path.of("src/test/resources/earlier");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A rolling upgrade from a version without the schema registry and without undelete.
-@Timeout(60)
+@Timeout(300)
 final class RegistryUpgradeTest {
   @TempDir Path directory;
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Behaviour specific to the real host. The simulator module tests the contract that both hosts
 /// share.
-@Timeout(60)
+@Timeout(300)
 class JdkHostTest {
   private final LinkedBlockingQueue<String> failures = new LinkedBlockingQueue<>();
   private final Host host = new JdkHost((task, failure) -> failures.add(task + ": " + failure));

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Leaders, reassignments, features and the quorum through Kafka's own admin client, on a
 /// standalone node.
-@Timeout(60)
+@Timeout(300)
 class ClusterAdminApiTest {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 

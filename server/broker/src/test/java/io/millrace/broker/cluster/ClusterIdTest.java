@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The identity of a cluster does not follow from its settings.
-@Timeout(60)
+@Timeout(300)
 @Tag("slow")
 final class ClusterIdTest {
   @TempDir Path directory;

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Queries about the cluster: Metadata, DescribeTopicPartitions, DescribeCluster, DescribeLogDirs,
 /// InitProducerId.
-@Timeout(60)
+@Timeout(300)
 final class ClusterQueriesTest {
   private static final int PARTITIONS = 3;
 

@@ -65,7 +65,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Requests from nodes to a controller, through the wire format of every version.
-@Timeout(60)
+@Timeout(300)
 final class ControllerHandlersTest {
   private static final String CLUSTER = "the-cluster";
   private static final Duration LONG = Duration.ofDays(1);

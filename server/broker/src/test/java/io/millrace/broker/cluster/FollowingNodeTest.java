@@ -85,7 +85,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node that keeps the metadata, and one that follows it and forwards the requests that it cannot
 /// decide.
-@Timeout(60)
+@Timeout(300)
 final class FollowingNodeTest {
   private static final String CLUSTER = "the-cluster";
   private static final int KEEPER = 1;

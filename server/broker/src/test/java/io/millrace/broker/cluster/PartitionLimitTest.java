@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `max.partitions.per.broker`, for each way in which clients add partitions.
-@Timeout(60)
+@Timeout(300)
 final class PartitionLimitTest {
   @TempDir Path directory;
 

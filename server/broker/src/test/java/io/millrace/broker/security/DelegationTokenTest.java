@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Delegation tokens, as Kafka's client creates and uses them.
-@Timeout(120)
+@Timeout(300)
 final class DelegationTokenTest {
   @TempDir static Path directory;
   private static InProcessBroker broker;

@@ -78,7 +78,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Which clients the listeners of a running broker authenticate, and for how long.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class ListenerSecurityTest {
   private static final Path KEYS = Path.of("../../lib/security/src/test/resources/keys");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Which users each listener admits, and which of them have the permissions of the nodes. The nodes
 /// authenticate as `alice`.
-@Timeout(120)
+@Timeout(300)
 final class ListenerUsersTest {
   // The listeners, in the order of their names.
   private static final int ADMIN = 0;

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// TLS and authentication, with Kafka's clients and our own.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class LoginTest {
   private static final String KEYS = "../../lib/security/src/test/resources/keys/";

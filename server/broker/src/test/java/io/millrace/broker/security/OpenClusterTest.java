@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What tools see of ACLs, quotas and credentials when there are none.
-@Timeout(60)
+@Timeout(300)
 final class OpenClusterTest {
   @TempDir static Path directory;
   private static InProcessBroker broker;

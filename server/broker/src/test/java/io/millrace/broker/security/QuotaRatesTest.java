@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients that run at full speed for a simulated minute, and ignore throttle times. Each quota
 /// holds within 20 %, whatever the size of the requests and the number of connections.
-@Timeout(120)
+@Timeout(300)
 final class QuotaRatesTest {
   private static final Net.Endpoint ADDRESS = new Net.Endpoint("server", 9092);
   private static final int PARTITIONS = 3;

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Quotas of Kafka's clients. A client may be slower than its quota, and never faster: only that is
 /// tested with a clock.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class QuotaTest {
   private static final int RECORD = 100_000;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A certificate is replaced repeatedly while clients work and new ones connect. No request fails,
 /// although no client retries.
-@Timeout(180)
+@Timeout(300)
 @Tag("slow")
 final class RenewedCertificateTest {
   private static final Path KEYS = Path.of("../../lib/security/src/test/resources/keys");

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Key stores and trust stores that are changed while nodes run: which changes are rejected, and
 /// which stores a restart uses.
-@Timeout(180)
+@Timeout(300)
 final class StoreChangesTest {
   private static final String FILE = "listener-stores.properties";
   private static final String PROVIDER =

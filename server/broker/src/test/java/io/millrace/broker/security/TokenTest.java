@@ -44,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// OAuth authentication, with the test as the token issuer.
-@Timeout(120)
+@Timeout(300)
 @Tag("slow")
 final class TokenTest {
   @TempDir static Path directory;

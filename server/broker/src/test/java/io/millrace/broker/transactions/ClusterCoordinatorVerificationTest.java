@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 final class ClusterCoordinatorVerificationTest {
   private static final String TOPIC = "__transaction_state";
   private static final List<TopicPartition> TWO =

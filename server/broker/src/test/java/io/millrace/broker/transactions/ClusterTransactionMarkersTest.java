@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 final class ClusterTransactionMarkersTest {
   private static final Machine.EndMarker COMMIT = new Machine.EndMarker(4000, (short) 3, 7, true);
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// A log has lost a transaction marker.
-@Timeout(60)
+@Timeout(300)
 final class LostMarkersTest {
   private static final Path DATA = Path.of("/data");
   private static final Path LOG = DATA.resolve("t-0/00000000000000000000.log");

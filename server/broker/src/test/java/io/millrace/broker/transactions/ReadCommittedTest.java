@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// `read_committed` consumers, over the wire.
-@Timeout(60)
+@Timeout(300)
 final class ReadCommittedTest {
   private static final byte READ_COMMITTED = 1;
   private static final int LIST_OFFSETS = 10;

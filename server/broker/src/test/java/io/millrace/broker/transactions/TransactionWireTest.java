@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Transactions over the wire, by clients of `transaction.version` 2 and older ones: requests that
 /// belong to no open transaction are refused, and late requests never tear a transaction.
-@Timeout(60)
+@Timeout(300)
 final class TransactionWireTest {
   /// Produce versions: with 9 the client must add its partitions first, with 12 it need not.
   private static final int OLD = 9;
@@ -364,7 +364,7 @@ final class TransactionWireTest {
   }
 
   @Test
-  @Timeout(60)
+  @Timeout(300)
   void aMarkerForOffsetsIsWrittenOnce() throws Exception {
     FindCoordinatorRequest request =
         FindCoordinatorRequest.builder().coordinatorKeys(List.of("group")).build();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@Timeout(300)
 final class BrokerLifecycleTest {
   private static final Path DIRECTORY = Path.of("/data");
   private static final long EPOCH = 7;

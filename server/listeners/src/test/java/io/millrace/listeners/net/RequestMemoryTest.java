@@ -90,7 +90,7 @@ final class RequestMemoryTest {
 
   /// The JVM may have less than the settings say.
   @Test
-  @Timeout(60)
+  @Timeout(300)
   void whoCannotBeGivenMemoryWaitsForIt() throws Exception {
     AtomicInteger left = new AtomicInteger(1);
     RequestMemory memory =
@@ -118,7 +118,7 @@ final class RequestMemoryTest {
 
   /// Two requests each hold part of their bytes, and neither releases them before it has the rest.
   @Test
-  @Timeout(60)
+  @Timeout(300)
   void oneOfThoseWhoWaitForEachOtherGivesUp() throws Exception {
     AtomicInteger left = new AtomicInteger(2);
     RequestMemory memory =

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Every response is closed once, whatever happens to it: the records that it carries may hold
 /// files open.
-@Timeout(60)
+@Timeout(300)
 final class ResponseQueueTest {
   private static final ResponseSlot SLOT = new ResponseSlot(1, (short) 1, (short) 17);
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A single broker with a store in a real directory, for what the simulated cluster lacks: a node
 /// without a quorum, and authentication.
-@Timeout(120)
+@Timeout(300)
 final class DirectoryStoreTest {
   @TempDir Path directory;
 

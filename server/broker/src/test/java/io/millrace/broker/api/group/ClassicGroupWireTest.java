@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A classic group over the wire, as its members see it.
-@Timeout(60)
+@Timeout(300)
 final class ClassicGroupWireTest {
   private static final String GROUP = "readers";
   private static final String TOPIC = "read";

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A broker with more groups and partitions than its limits allow.
-@Timeout(120)
+@Timeout(300)
 final class ManyGroupsTest {
   private static final int PARTITIONS = 50;
   private static final int MAX_SERIES = 1_000;

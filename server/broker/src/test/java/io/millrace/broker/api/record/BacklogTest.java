@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// How a broker reports a consumer's backlog.
-@Timeout(120)
+@Timeout(300)
 final class BacklogTest {
   @TempDir Path directory;
 

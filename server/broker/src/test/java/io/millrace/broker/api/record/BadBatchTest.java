@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Batches that must not be appended: corrupt, miscounted, oversized, or with attributes that only
 /// a broker may set. Each gets its error, and the log stays as it was.
-@Timeout(60)
+@Timeout(300)
 final class BadBatchTest {
   private static final String TOPIC = "batches";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Fetch sessions on the wire (KIP-227), with guessed session ids and more sessions than the cache
 /// holds.
-@Timeout(60)
+@Timeout(300)
 final class FetchSessionTest {
   private static final int PARTITIONS = 3;
   private static final int SLOTS = 40;

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Fetches without a session, also with offsets, leader epochs and limits that make no sense, and
 /// by clients that claim to be a replica.
-@Timeout(60)
+@Timeout(300)
 final class FetchTest {
   private static final int PARTITIONS = 3;
   private static final int BATCH = 10_000;

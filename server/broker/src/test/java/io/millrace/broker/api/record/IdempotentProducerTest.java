@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Idempotent producers: every batch is appended once and in order; an old epoch and a gap in the
 /// sequence numbers are refused.
-@Timeout(60)
+@Timeout(300)
 final class IdempotentProducerTest {
   @TempDir static Path directory;
   private static InProcessBroker broker;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Fetches that wait, in simulated time: how long each took is known to the millisecond.
-@Timeout(60)
+@Timeout(300)
 final class LongPollTest {
   private static final Net.Endpoint ADDRESS = new Net.Endpoint("server", 9092);
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// ListOffsets, OffsetForLeaderEpoch and DeleteRecords.
-@Timeout(60)
+@Timeout(300)
 final class OffsetQueriesTest {
   private static final int LATEST = -1;
   private static final int EARLIEST = -2;

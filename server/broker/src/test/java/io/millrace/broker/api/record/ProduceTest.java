@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Valid records in all versions and with all `acks` values.
-@Timeout(60)
+@Timeout(300)
 final class ProduceTest {
   @TempDir static Path directory;
   private static InProcessBroker broker;

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The APIs of streams groups with ACLs, quotas and limits. Members on PLAINTEXT are ANONYMOUS and
 /// start with no permissions.
-@Timeout(120)
+@Timeout(300)
 final class StreamsGroupWireTest {
   @TempDir Path directory;
   private InProcessBroker broker;

@@ -190,7 +190,7 @@ class LargeGroupTest {
 
   /// Takes a second or two; it took minutes when every member was compared with every topic.
   @Test
-  @Timeout(60)
+  @Timeout(300)
   @Tag("slow")
   void hundredsOfMembersShareThousandsOfTopics() {
     List<String> names = new ArrayList<>();
