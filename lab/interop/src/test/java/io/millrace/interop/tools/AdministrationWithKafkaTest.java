@@ -199,6 +199,13 @@ final class AdministrationWithKafkaTest {
     awaitTopic("purged", 1);
     admin.topics().purge("purged");
     await(() -> !run("topic list").contains("purged"));
+    admin.topics().create(NewTopic.of("listed"));
+    awaitTopic("listed", 1);
+    var listed =
+        admin.topics().list().stream().filter(each -> each.name().equals("listed")).toList();
+    assertThat(admin.topics().deleteAll(listed)).isEmpty();
+    await(() -> !run("topic list").contains("listed"));
+    assertThat(admin.topics().whyDeletionIsFinal()).isPresent();
     assertThat(admin.topics().listDeleted()).isEmpty();
     assertThat(refusal("topic undelete purged")).contains("keeps no deleted topics");
     assertThat(refusal("backup status")).contains("has no object store");

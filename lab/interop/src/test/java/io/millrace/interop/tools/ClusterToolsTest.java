@@ -39,7 +39,9 @@ final class ClusterToolsTest {
   private static final String TOPICS = "org.apache.kafka.tools.TopicCommand";
   private static final String CONFIGS = "org.apache.kafka.tools.ConfigCommand";
 
-  @RegisterExtension static final TestCluster CLUSTER = TestCluster.with();
+  /// The tests elect leaders themselves.
+  @RegisterExtension
+  static final TestCluster CLUSTER = TestCluster.with("auto.leader.rebalance.enable", "false");
 
   @TempDir static Path folder;
 
