@@ -94,7 +94,7 @@ final class ChaosRun {
     List<String> summaries = new ArrayList<>();
     try (ClusterView view = new ClusterView(clients, settings.brokers())) {
       view.awaitBrokers(CAUGHT_UP);
-      view.createTopics(keys, settings);
+      view.createTopics(settings);
       Stage stage = new Stage(cluster, view, random.split());
       nemesis = new Nemesis(stage, session, possible, out);
       Workload workload = new Workload(session, isOwnOnly);

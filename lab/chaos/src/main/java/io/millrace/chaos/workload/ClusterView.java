@@ -101,13 +101,15 @@ public final class ClusterView implements AutoCloseable {
     }
   }
 
-  public void createTopics(Keys keys, ChaosSettings settings)
-      throws NoAnswer, InterruptedException {
+  public void createTopics(ChaosSettings settings) throws NoAnswer, InterruptedException {
     for (String topic : Keys.TOPICS) {
       createTopic(topic, Keys.PARTITIONS, Map.of(), settings);
     }
-    if (keys.count() != describe().size()) {
-      throw new NoAnswer("topics", new IllegalStateException("they are not all there"));
+    int expected = Keys.TOPICS.size() * Keys.PARTITIONS;
+    int found = describe().size();
+    if (found != expected) {
+      throw new NoAnswer(
+          "topics", new IllegalStateException(found + " of " + expected + " partitions exist"));
     }
   }
 
