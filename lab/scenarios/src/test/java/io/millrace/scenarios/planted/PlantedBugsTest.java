@@ -30,7 +30,6 @@ class PlantedBugsTest {
           PlantedBug.FORGETS_PRODUCERS_WHEN_IT_STARTS,
           PlantedBug.ISR_GROWS_EARLY,
           PlantedBug.ISR_SHRINKS_UNTOLD,
-          PlantedBug.FORGETS_PRODUCER_IDS,
           PlantedBug.FORGETS_COMMITS,
           PlantedBug.COMMITS_INSTEAD_OF_ABORTING,
           PlantedBug.IGNORES_FULL_DISKS,

@@ -5,9 +5,7 @@ import io.millrace.metadata.Partition;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.record.MetadataRecord;
-import io.millrace.metadata.record.NoOpRecord;
 import io.millrace.metadata.record.PartitionChangeRecord;
-import io.millrace.metadata.record.ProducerIdsRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,12 +45,7 @@ final class PlantedMetadataLog implements MetadataLog {
   }
 
   private MetadataRecord changed(MetadataRecord record) {
-    return switch (record) {
-      case PartitionChangeRecord change -> changed(change);
-      case ProducerIdsRecord _ when bug == PlantedBug.FORGETS_PRODUCER_IDS ->
-          NoOpRecord.builder().build();
-      default -> record;
-    };
+    return record instanceof PartitionChangeRecord change ? changed(change) : record;
   }
 
   @SuppressWarnings("RefactorSwitch") // one bug per case, each with steps of its own

@@ -216,7 +216,7 @@ final class PlantedQueueMessages implements SimulatedCluster.Seams, PlantedNet.M
                     state.stateBatches(),
                     each ->
                         each.deliveryState() == AVAILABLE
-                            ? each.toBuilder().unknownTaggedFields(List.of()).build()
+                            ? each.toBuilder().dueMs(-1).build()
                             : each))
         .build();
   }
