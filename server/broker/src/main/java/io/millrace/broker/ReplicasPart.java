@@ -83,7 +83,8 @@ final class ReplicasPart implements Part {
                 self::brokerEpoch,
                 self::isInTouch));
     assignments =
-        new DirectoryAssignments(host, node.id(), self::brokerEpoch, controller.channel());
+        new DirectoryAssignments(
+            host, node.id(), self::brokerEpoch, controller.channel(), node.directories());
     moves = new ReplicaMoves(host, node.id(), metadata, node.directories(), assignments);
     LocalPartitions local =
         new LocalPartitions(

@@ -9,6 +9,7 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.AssignReplicasToDirsRequest;
 import io.millrace.protocol.message.AssignReplicasToDirsResponse;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.directory.LogDirectories;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,16 +35,25 @@ public final class DirectoryAssignments implements Closeable {
   private final int brokerId;
   private final LongSupplier brokerEpoch;
   private final ControllerChannel controller;
+  private final LogDirectories directories;
   private final Outbox<Assignment> outbox;
 
-  private record Assignment(Uuid topicId, TopicPartition partition, Uuid directory) {}
+  /// @param isFound whether the log was found there while the metadata names another usable
+  ///   directory
+  private record Assignment(
+      Uuid topicId, TopicPartition partition, Uuid directory, boolean isFound) {}
 
   public DirectoryAssignments(
-      Host host, int brokerId, LongSupplier brokerEpoch, ControllerChannel controller) {
+      Host host,
+      int brokerId,
+      LongSupplier brokerEpoch,
+      ControllerChannel controller,
+      LogDirectories directories) {
     this.host = host;
     this.brokerId = brokerId;
     this.brokerEpoch = brokerEpoch;
     this.controller = controller;
+    this.directories = directories;
     this.outbox = new Outbox<>(host.tasks());
   }
 
@@ -53,7 +63,25 @@ public final class DirectoryAssignments implements Closeable {
 
   /// Reports that a replica is in this directory.
   void assign(Uuid topicId, TopicPartition partition, Uuid directory) {
-    outbox.add(new Assignment(topicId, partition, directory));
+    outbox.add(new Assignment(topicId, partition, directory, false));
+  }
+
+  /// Reports that the log of a replica was found in `directory`, although the metadata names
+  /// `assigned`.
+  void correct(Uuid topicId, TopicPartition partition, Uuid assigned, Uuid directory) {
+    boolean isUsable =
+        directories.onlineIds().stream()
+            .anyMatch(id -> id.equals(assigned) || id.asUnusable().equals(assigned));
+    outbox.add(new Assignment(topicId, partition, directory, isUsable));
+  }
+
+  /// At registration the controller withdraws eligibility from the replicas that the metadata place
+  /// in a rolled-back directory. It misses a log that was being moved out of there. That replica is
+  /// first reported as absent, so that the next report counts as the loss of its records.
+  private Uuid reported(Assignment assignment) {
+    return assignment.isFound() && directories.isRolledBack(assignment.directory())
+        ? LogDirectories.ABSENT
+        : assignment.directory();
   }
 
   private void tell(List<Assignment> batch) throws InterruptedException {
@@ -89,21 +117,23 @@ public final class DirectoryAssignments implements Closeable {
   }
 
   private AssignReplicasToDirsRequest request(Map<TopicPartition, Assignment> batch) {
+    // Read first: with a valid epoch, the rolled-back directories are known.
+    long epoch = brokerEpoch.getAsLong();
     TreeMap<Uuid, TreeMap<Uuid, List<AssignReplicasToDirsRequest.PartitionData>>> byDirectory =
         new TreeMap<>();
     batch.forEach(
         (partition, assignment) ->
             byDirectory
-                .computeIfAbsent(assignment.directory(), _ -> new TreeMap<>())
+                .computeIfAbsent(reported(assignment), _ -> new TreeMap<>())
                 .computeIfAbsent(assignment.topicId(), _ -> new ArrayList<>())
                 .add(
                     AssignReplicasToDirsRequest.PartitionData.builder()
                         .partitionIndex(partition.partition())
                         .build()));
-    List<AssignReplicasToDirsRequest.DirectoryData> directories = new ArrayList<>();
+    List<AssignReplicasToDirsRequest.DirectoryData> reports = new ArrayList<>();
     byDirectory.forEach(
         (directory, topics) ->
-            directories.add(
+            reports.add(
                 AssignReplicasToDirsRequest.DirectoryData.builder()
                     .id(directory)
                     .topics(
@@ -118,8 +148,8 @@ public final class DirectoryAssignments implements Closeable {
                     .build()));
     return AssignReplicasToDirsRequest.builder()
         .brokerId(brokerId)
-        .brokerEpoch(brokerEpoch.getAsLong())
-        .directories(directories)
+        .brokerEpoch(epoch)
+        .directories(reports)
         .build();
   }
 

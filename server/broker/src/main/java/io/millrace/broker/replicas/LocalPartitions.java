@@ -417,7 +417,7 @@ public final class LocalPartitions implements ImageListener {
     return switch (storage.directories().homeOf(name, assigned)) {
       case LogDirectories.Home.Here here -> Optional.of(here.directory());
       case LogDirectories.Home.Elsewhere elsewhere -> {
-        storage.assignments().assign(topic.id(), name, elsewhere.directoryId());
+        storage.assignments().correct(topic.id(), name, assigned, elsewhere.directoryId());
         yield Optional.empty();
       }
       case LogDirectories.Home.Offline _ -> Optional.empty();

@@ -6,6 +6,7 @@ import io.millrace.broker.fixture.Batches;
 import io.millrace.broker.fixture.OneTopicCluster;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
+import io.millrace.protocol.Uuid;
 import io.millrace.replication.LedPartition;
 import io.millrace.simulator.DiskBackup;
 import io.millrace.simulator.Simulation;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,40 @@ final class RestoredDiskTest {
     test.await(cluster::isWhole);
     assertThat(test.partition().uncleanEpoch()).isNegative();
     assertThat(test.read()).isEqualTo(acknowledged);
+  }
+
+  @Test
+  void aReplicaThatWasLeavingARestoredDiskLeadsOnlyAfterItHasCopied() {
+    List<Path> disks = List.of(DATA.resolve("first"), DATA.resolve("second"));
+    try (OneTopicCluster two = new OneTopicCluster(3, disks, Map.of("min.insync.replicas", "2"))) {
+      two.write();
+      Node restored = two.leader();
+      List<Node> others = two.followers();
+      int from = two.list(restored, disks.getFirst()).contains("a-0") ? 0 : 1;
+      DiskBackup backup = restored.host().disk().backUp(disks.get(from));
+      two.write();
+      int acknowledged = two.read();
+      others.getFirst().stop();
+      two.await(() -> !others.getFirst().host().isUp());
+
+      Uuid source = two.partition().directory(restored.id());
+      two.admin.moveReplica(restored.address(), disks.get(1 - from), new SplittableRandom(0));
+      two.simulation.runUntil(() -> !two.partition().directory(restored.id()).equals(source));
+      restored.crash();
+      others.getLast().crash();
+      restored.host().disk().restore(disks.get(from), backup);
+      assertThat(two.list(restored, disks.get(1 - from))).doesNotContain("a-0");
+
+      restored.restart();
+      others.getFirst().restart();
+      two.await(restored::isServing);
+      two.simulation.runFor(Duration.ofSeconds(30));
+      assertThat(two.partition().hasLeader()).isFalse();
+
+      others.getLast().restart();
+      two.await(two.cluster::isWhole);
+      assertThat(two.read()).isEqualTo(acknowledged);
+    }
   }
 
   @Test

@@ -75,7 +75,8 @@ class LocalPartitionsTest {
               .forEach(directory -> reported.add(directory.id()));
           return AssignReplicasToDirsResponse.builder().build();
         };
-    DirectoryAssignments assignments = new DirectoryAssignments(host, 1, () -> 1, controller);
+    DirectoryAssignments assignments =
+        new DirectoryAssignments(host, 1, () -> 1, controller, directories);
     assignments.start();
 
     local =

@@ -120,6 +120,7 @@ public final class BrokerDisks {
   void noteRegistered(long brokerEpoch, String wentBack) {
     for (LogDirectory directory : directories.online()) {
       if (wentBack.contains(directory.directoryId().toString())) {
+        directories.noteRolledBack(directory.directoryId());
         LOG.error(
             "Log directory {} is older than the cluster last saw it: it comes from a backup or a"
                 + " snapshot, or its disk has lost writes. Its replicas copy what they lack before"

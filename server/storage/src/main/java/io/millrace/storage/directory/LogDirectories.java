@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ public final class LogDirectories implements Closeable {
 
   /// A pseudo directory id: the replica has no usable log right now. No real directory has such a
   /// low id.
-  static final Uuid ABSENT = new Uuid(0, 3);
+  public static final Uuid ABSENT = new Uuid(0, 3);
 
   private final LogDirectory metadata;
 
@@ -58,6 +59,8 @@ public final class LogDirectories implements Closeable {
 
   /// The directories chosen for re-creating replicas, until their logs exist.
   private final Map<TopicPartition, LogDirectory> chosen = new HashMap<>();
+
+  private final Set<Uuid> rolledBack = ConcurrentHashMap.newKeySet();
 
   /// Where a replica is.
   public sealed interface Home {
@@ -205,6 +208,16 @@ public final class LogDirectories implements Closeable {
   /// Whether the directory with this id has failed since it was opened, or the id is [#LOST].
   public boolean isOffline(Uuid directoryId) {
     return directoryId.equals(LOST) || failedIds().contains(directoryId);
+  }
+
+  /// Notes that the controller has found a directory older than the cluster last saw it.
+  public void noteRolledBack(Uuid directoryId) {
+    rolledBack.add(directoryId);
+  }
+
+  /// Whether [#noteRolledBack] was called for this directory since the node started.
+  public boolean isRolledBack(Uuid directoryId) {
+    return rolledBack.contains(directoryId);
   }
 
   /// Calls `callback` whenever a directory fails.
