@@ -202,13 +202,12 @@ public final class Producer implements Closeable {
     if (topic.isMissing()) {
       leaveIfGone(topic);
     }
-    boolean isFirst = topic.add(record, receipt);
+    boolean isFirst = topic.add(record, receipt, cluster.metadata()::use);
     if (topic.queues().isEmpty()) {
       // Request the producer id and the metadata in parallel. The record is already queued, so the
       // responses will find it.
       identity.current();
-      TopicView view =
-          isFirst ? cluster.metadata().use(name) : cluster.metadata().view().topic(name);
+      TopicView view = cluster.metadata().view().topic(name);
       if (view != null) {
         update(topic, view);
       }
@@ -399,12 +398,7 @@ public final class Producer implements Closeable {
   /// Fails the records of a missing topic once the error is final. That takes a moment, because
   /// brokers learn of topics at different times.
   private void leaveIfGone(TopicQueue topic) {
-    ClientException refusal = cluster.metadata().refusal(topic.name());
-    if (refusal == null) {
-      topic.miss();
-    } else {
-      topic.leave(refusal);
-    }
+    topic.leaveIf(() -> cluster.metadata().refusal(topic.name()));
   }
 
   /// The loop of the task that enforces the delivery timeout.

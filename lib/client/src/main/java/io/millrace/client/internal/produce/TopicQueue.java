@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Distributes a topic's records to its partitions, and holds records until their partition is
@@ -114,7 +116,11 @@ final class TopicQueue {
 
   /// Adds a record. Returns whether it is the first to wait for metadata of the topic or of a new
   /// partition.
-  boolean add(SerializedRecord record, CompletableFuture<Receipt> receipt) {
+  ///
+  /// @param onFirstUse gets the name of an unknown topic, in one step with adding its first record.
+  ///   Otherwise [#leaveIf] could fail the record with an error from before it was sent
+  boolean add(
+      SerializedRecord record, CompletableFuture<Receipt> receipt, Consumer<String> onFirstUse) {
     Partitions known = partitions;
     if (known == null || !known.have(record)) {
       lock.lock();
@@ -124,6 +130,9 @@ final class TopicQueue {
           boolean isFirst = waiting.isEmpty();
           Deadline deadline = host.clock().deadlineIn(settings.deliveryTimeout());
           waiting.addLast(new Waiting(record, receipt, deadline, lookUps));
+          if (isFirst && known == null) {
+            onFirstUse.accept(name);
+          }
           return isFirst;
         }
       } finally {
@@ -277,28 +286,28 @@ final class TopicQueue {
     return isMissing;
   }
 
-  void miss() {
-    isMissing = true;
-  }
-
-  /// Fails all waiting records because the topic does not exist. Later records are for a new topic
-  /// with this name.
-  void leave(ClientException reason) {
-    List<PartitionQueue> useless = new ArrayList<>();
+  /// Fails all waiting records if `refusal` says that the topic does not exist. Later records are
+  /// for a new topic with this name.
+  void leaveIf(Supplier<@Nullable ClientException> refusal) {
+    List<Runnable> closings = new ArrayList<>();
     completions.of(
         () -> {
           lock.lock();
           try {
-            useless.addAll(queues());
+            ClientException reason = refusal.get();
+            isMissing = reason == null;
+            if (reason == null) {
+              return List.of();
+            }
+            queues().forEach(queue -> closings.add(() -> queue.close(reason)));
             retire(partitions);
             partitions = null;
-            isMissing = false;
             return giveUp(each -> reason);
           } finally {
             lock.unlock();
           }
         });
-    useless.forEach(queue -> queue.close(reason));
+    closings.forEach(Runnable::run);
   }
 
   /// Fails the records that have timed out waiting for metadata, or all waiting records if

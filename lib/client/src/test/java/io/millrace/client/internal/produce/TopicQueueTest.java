@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class TopicQueueTest {
@@ -44,7 +46,8 @@ final class TopicQueueTest {
   @Test
   void aRecordCountsAsUnfinishedUntilItsFailureIsKnown() {
     CompletableFuture<Receipt> receipt = new CompletableFuture<>();
-    assertThat(topic.add(new SerializedRecord(0, null, null, List.of(), 0), receipt)).isTrue();
+    assertThat(topic.add(new SerializedRecord(0, null, null, List.of(), 0), receipt, name -> {}))
+        .isTrue();
     topic.expire(new ClientException.Closed("the client was closed"));
     assertThat(unfinished).containsExactly(receipt);
     assertThat(receipt).isCompletedExceptionally();
@@ -55,7 +58,8 @@ final class TopicQueueTest {
     topic.update(
         new TopicView("steps", id, false, List.of(leader)),
         new ClientException.Aborted("replaced", null));
-    topic.add(new SerializedRecord(0, null, null, List.of(), 0), new CompletableFuture<>());
+    topic.add(
+        new SerializedRecord(0, null, null, List.of(), 0), new CompletableFuture<>(), name -> {});
     PartitionQueue queue = topic.queues().getFirst();
     queue.moveTo(this);
     Batch batch = Objects.requireNonNull(queue.take(this)).batch();
@@ -70,7 +74,28 @@ final class TopicQueueTest {
     assertThat(sendOne(id)).isZero();
     assertThat(sendOne(new Uuid(1, 1))).isZero();
     assertThat(sendOne(id)).isEqualTo(1);
-    topic.leave(new ClientException.Aborted("there is no such topic", null));
+    topic.leaveIf(() -> new ClientException.Aborted("there is no such topic", null));
     assertThat(sendOne(id)).isEqualTo(2);
+  }
+
+  @Test
+  void aRecordIsNotFailedByTheErrorThatItsUseOfTheTopicClears() throws Exception {
+    var error =
+        new AtomicReference<@Nullable ClientException>(
+            new ClientException.Aborted("there is no such topic", null));
+    Thread listener = new Thread(() -> topic.leaveIf(error::get));
+    CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+    topic.add(
+        new SerializedRecord(0, null, null, List.of(), 0),
+        receipt,
+        name -> {
+          listener.start();
+          while (listener.isAlive() && listener.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
+          }
+          error.set(null);
+        });
+    listener.join();
+    assertThat(receipt).isNotDone();
   }
 }
