@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +28,9 @@ import java.util.zip.CRC32C;
 /// Format: magic "MRCP", version, generation (counts the checkpoints), length of the body, the
 /// body, and the CRC32C of all preceding bytes. The body holds the number of logs, the logs, and a
 /// byte of flags, which data format 1 lacks: 1 says that the writer supports the [Journal], and 2
-/// that deletions may have left no trace. If the checksum is wrong, the whole file is ignored and
-/// the logs are scanned in full.
+/// that deletions may have left no trace. The checksums of all transaction indexes with entries may
+/// follow, where data formats 2 and 3 ignore them. If the checksum is wrong, the whole file is
+/// ignored and the logs are scanned in full.
 public final class DirectoryCheckpoint {
   public static final String FILE = "millrace-checkpoint";
 
@@ -80,12 +82,14 @@ public final class DirectoryCheckpoint {
   /// Sets [Content#hasUntracedDeletions] in the existing file, durably. That needs no space.
   static void markUntracedDeletions(Disk disk, Path directory) throws IOException {
     ByteBuffer bytes = SmallFile.read(disk, directory.resolve(FILE)).orElse(null);
-    if (bytes == null || decode(bytes).filter(Content::knowsJournal).isEmpty()) {
+    Content content = bytes == null ? null : decode(bytes).orElse(null);
+    if (bytes == null || content == null || !content.knowsJournal()) {
       return;
     }
-    int flags = bytes.limit() - Integer.BYTES - 1;
+    int size = bytes.limit() - Integer.BYTES;
+    int flags = size - Integer.BYTES * indexChecksums(content).length - 1;
     bytes.put(flags, (byte) (bytes.get(flags) | UNTRACED_DELETIONS));
-    bytes.putInt(flags + 1, checksum(bytes, flags + 1));
+    bytes.putInt(size, checksum(bytes, size));
     try (Disk.File file = disk.open(directory.resolve(FILE), Disk.OpenMode.EXISTING)) {
       file.write(bytes.position(flags), flags);
       file.force();
@@ -144,8 +148,21 @@ public final class DirectoryCheckpoint {
       encode(log, out);
     }
     out.put((byte) (KNOWS_JOURNAL | (content.hasUntracedDeletions() ? UNTRACED_DELETIONS : 0)));
+    Arrays.stream(indexChecksums(content)).forEach(out::putInt);
     out.putInt(HEADER_BYTES - 4, out.position() - HEADER_BYTES);
     return out.putInt(checksum(out, out.position())).flip();
+  }
+
+  /// Empty if none is known, so that the checkpoint of an earlier version keeps its size.
+  private static int[] indexChecksums(Content content) {
+    int[] all =
+        content.logs().stream()
+            .flatMap(log -> log.segments().stream())
+            .map(SegmentState::indexEntries)
+            .filter(entries -> entries.transactions() > 0)
+            .mapToInt(SegmentState.IndexEntries::transactionChecksum)
+            .toArray();
+    return Arrays.stream(all).anyMatch(each -> each != 0) ? all : new int[0];
   }
 
   private static int checksum(ByteBuffer bytes, int size) {
@@ -191,13 +208,11 @@ public final class DirectoryCheckpoint {
     }
     try {
       long generation = in.getLong(6);
-      in.position(HEADER_BYTES);
-      int count = in.getInt();
-      List<CheckpointedLog> logs = new ArrayList<>();
-      for (int i = 0; i < count; i++) {
-        logs.add(decodeLog(in, in.getShort(4)));
-      }
+      List<CheckpointedLog> logs = decodeLogs(in, ByteBuffer.allocate(0));
       int flags = in.position() < size ? in.get() : 0;
+      if (in.position() < size) {
+        logs = decodeLogs(in, in.slice(in.position(), size - in.position()));
+      }
       return Optional.of(
           new Content(generation, logs, flags != 0, (flags & UNTRACED_DELETIONS) != 0));
     } catch (BufferUnderflowException writtenWrong) {
@@ -205,7 +220,29 @@ public final class DirectoryCheckpoint {
     }
   }
 
-  private static CheckpointedLog decodeLog(ByteBuffer in, short version) {
+  private static List<CheckpointedLog> decodeLogs(ByteBuffer in, ByteBuffer indexChecksums) {
+    int count = in.position(HEADER_BYTES).getInt();
+    List<CheckpointedLog> logs = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      logs.add(decodeLog(in, in.getShort(4), indexChecksums));
+    }
+    return logs;
+  }
+
+  private static SegmentState.IndexEntries decodeEntries(
+      ByteBuffer in, short version, ByteBuffer checksums) {
+    int offsets = in.getInt();
+    int times = in.getInt();
+    int transactions = version > FIRST_VERSION ? in.getInt() : 0;
+    return new SegmentState.IndexEntries(
+        offsets,
+        times,
+        transactions,
+        transactions > 0 && checksums.hasRemaining() ? checksums.getInt() : 0);
+  }
+
+  private static CheckpointedLog decodeLog(
+      ByteBuffer in, short version, ByteBuffer indexChecksums) {
     byte[] topic = new byte[in.getShort()];
     in.get(topic);
     TopicPartition partition =
@@ -227,8 +264,7 @@ public final class DirectoryCheckpoint {
               in.getLong(),
               in.getLong(),
               in.getLong(),
-              new SegmentState.IndexEntries(
-                  in.getInt(), in.getInt(), version > FIRST_VERSION ? in.getInt() : 0)));
+              decodeEntries(in, version, indexChecksums)));
     }
     int epochCount = in.getInt();
     List<LeaderEpochs.Entry> epochs = new ArrayList<>();

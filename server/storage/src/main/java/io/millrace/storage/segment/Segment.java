@@ -73,7 +73,8 @@ public final class Segment {
     this.offsetIndex = new OffsetIndex(disk, directory, baseOffset, entries.offsets());
     this.timeIndex = new TimeIndex(disk, directory, baseOffset, entries.times());
     this.transactionIndex =
-        new TransactionIndex(disk, directory, baseOffset, entries.transactions());
+        new TransactionIndex(
+            disk, directory, baseOffset, entries.transactions(), entries.transactionChecksum());
     this.end = pack(nextOffset - baseOffset, state.sizeInBytes());
     this.maxTimestamp = state.maxTimestamp();
     this.offsetOfMaxTimestamp = state.offsetOfMaxTimestamp();
@@ -457,7 +458,10 @@ public final class Segment {
         firstTimestamp,
         createdMs,
         new SegmentState.IndexEntries(
-            offsetIndex.file().count(), timeIndex.file().count(), transactionIndex.file().count()));
+            offsetIndex.file().count(),
+            timeIndex.file().count(),
+            transactionIndex.file().count(),
+            transactionIndex.checksum()));
   }
 
   @Override

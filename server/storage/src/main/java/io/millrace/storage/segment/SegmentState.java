@@ -18,7 +18,13 @@ public record SegmentState(
     IndexEntries indexEntries) {
 
   /// Numbers of entries.
-  public record IndexEntries(int offsets, int times, int transactions) {}
+  ///
+  /// @param transactionChecksum see [EntryChecksums]
+  public record IndexEntries(int offsets, int times, int transactions, int transactionChecksum) {
+    public IndexEntries(int offsets, int times, int transactions) {
+      this(offsets, times, transactions, EntryChecksums.UNKNOWN);
+    }
+  }
 
   /// A segment of which only the number of entries in its transaction index is known.
   public static SegmentState unread(long baseOffset, long createdMs, int abortedTransactions) {

@@ -23,11 +23,21 @@ public final class TransactionIndex {
       (entries, at) -> entries.getLong(at + LAST_OFFSET);
 
   private final IndexFile file;
+  private final EntryChecksums checksums;
 
   public TransactionIndex(Disk disk, Path directory, long baseOffset, int fileEntries) {
+    this(disk, directory, baseOffset, fileEntries, EntryChecksums.UNKNOWN);
+  }
+
+  TransactionIndex(Disk disk, Path directory, long baseOffset, int fileEntries, int checksum) {
     this.file =
         new IndexFile(
             disk, directory, baseOffset, LogNames.TRANSACTION_INDEX, ENTRY_SIZE, fileEntries);
+    this.checksums = new EntryChecksums(file, checksum);
+  }
+
+  int checksum() {
+    return checksums.sum();
   }
 
   public IndexFile file() {
@@ -43,6 +53,7 @@ public final class TransactionIndex {
     room.putLong(at + FIRST_OFFSET, aborted.firstOffset());
     room.putLong(at + LAST_OFFSET, aborted.markerOffset());
     room.putLong(at + LAST_STABLE_OFFSET, aborted.lastStableOffset());
+    checksums.add(room.slice(at, ENTRY_SIZE));
     file.appended();
   }
 
@@ -66,7 +77,11 @@ public final class TransactionIndex {
     ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
     long last = fetchOffset - 1;
     boolean wasBeyond = false;
-    for (int i = file.floor(BY_LAST_OFFSET, last, entry) + 1; i < count; i++) {
+    int floor = file.floor(BY_LAST_OFFSET, last, entry);
+    if (floor >= 0) {
+      checksums.verify(floor, entry);
+    }
+    for (int i = floor + 1; i < count; i++) {
       AbortedTransaction aborted = entryAt(i);
       if (aborted.lastOffset() <= last) {
         throw new CorruptIndexException(file.path() + " does not ascend at entry " + i);
@@ -75,7 +90,7 @@ public final class TransactionIndex {
       if (aborted.firstOffset() < upperBound) {
         found.add(aborted);
       }
-      // Entries have no checksum, so a single one does not end the search.
+      // Entries of earlier versions have no checksum, so a single one does not end the search.
       boolean isBeyond = aborted.lastStableOffset() >= upperBound;
       if (isBeyond && wasBeyond) {
         return true;
@@ -88,6 +103,7 @@ public final class TransactionIndex {
   public AbortedTransaction entryAt(int index) throws IOException {
     ByteBuffer entry = ByteBuffer.allocate(ENTRY_SIZE);
     file.read(index, entry);
+    checksums.verify(index, entry);
     AbortedTransaction aborted =
         new AbortedTransaction(
             entry.getLong(PRODUCER_ID),
@@ -122,7 +138,8 @@ public final class TransactionIndex {
   }
 
   /// Removes the transactions whose markers are at or above `offset`, durably. Otherwise a crash
-  /// could silently bring them back in place of later ones.
+  /// could silently bring them back in place of later ones. Nothing is appended to this object
+  /// afterwards.
   public void truncateTo(long offset) throws IOException {
     int count = file.count();
     while (count > 0 && entryAt(count - 1).lastOffset() >= offset) {
