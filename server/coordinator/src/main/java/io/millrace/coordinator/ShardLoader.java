@@ -44,7 +44,7 @@ final class ShardLoader {
   }
 
   /// Reads everything below `endOffset`. Throws `IOException` if the log is unreadable or has a
-  /// corrupt batch, because a state with a gap must not be served.
+  /// corrupt batch, which another replica may still repair.
   ///
   /// @param goesOn called after each chunk; loading stops if it returns false
   void load(long endOffset, BooleanSupplier goesOn) throws IOException {
@@ -52,8 +52,7 @@ final class ShardLoader {
     while (offset < endOffset && goesOn.getAsBoolean()) {
       try (LogSlice slice = log.readLocal(offset, READ_BYTES, endOffset)) {
         if (slice.sizeInBytes() == 0) {
-          throw new IOException(
-              "the log of " + log.partition() + " has no batch at offset " + offset);
+          return; // The last records are lost, which the repair of the log has reported.
         }
         ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
         slice.file().read(bytes, slice.position());

@@ -50,6 +50,9 @@ final class PartitionFetch implements HostedPartition.Watcher {
   /// partitions.
   private int countedBytes;
 
+  /// The offset at which the records of the last read begin.
+  private long readFrom;
+
   /// Whether the partition is in the queue of the session.
   boolean isReady;
 
@@ -343,7 +346,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
     boolean isReady = false;
     try {
       Read<List<AbortedTransaction>> read =
-          current.abortedTransactions(position.fetchOffset(), slice.endOffset());
+          current.abortedTransactions(readFrom, slice.endOffset());
       isReady = read instanceof Read.Ready;
       return read.map(aborted -> new Content(slice, slice.isCut(), aborted));
     } finally {
@@ -361,6 +364,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
       return Read.ready(RecordData.EMPTY);
     }
     long offset = position.fetchOffset();
+    readFrom = offset;
     int most = Math.max(0, maxBytes);
     return session.reader().isReplica()
         ? current
@@ -368,7 +372,11 @@ final class PartitionFetch implements HostedPartition.Watcher {
             .read(offset, most, end, atLeastOneBatch)
             .map(slice -> count(slice, true, limits))
         : ConsumerReads.read(current.log(), offset, most, end, atLeastOneBatch)
-            .map(result -> count(result.slice(), result.hasRecords(), limits));
+            .map(
+                result -> {
+                  readFrom = result.from();
+                  return count(result.slice(), result.hasRecords(), limits);
+                });
   }
 
   /// Counts the bytes of a slice, and returns it unless the client has no use for it.

@@ -11,6 +11,7 @@ import io.millrace.protocol.message.FetchSchemasRequest;
 import io.millrace.protocol.message.FetchSchemasResponse;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
+import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
@@ -61,8 +62,11 @@ public record FetchSchemasHandler(RegistryTopic topic, PartitionLocator partitio
         ByteBuffer batches = ByteBuffer.allocate(slice.sizeInBytes());
         if (batches.hasRemaining()) {
           slice.file().read(batches, slice.position());
+        } else {
+          // The last records are lost. An empty batch takes the reader past their offsets.
+          batches = BatchHeader.empty(end - 1, end - 1, log.epochAt(end - 1));
         }
-        response.batches(batches.flip());
+        response.batches(batches.rewind());
       }
     }
     return new Reply.Now(response.build());

@@ -31,9 +31,11 @@ public final class ConsumerReads {
   ///
   /// @param hasRecords false if the slice is empty, or if no record follows and the slice has only
   ///   the last batch, which tells a consumer where the log ends
-  public record Result(LogSlice slice, boolean hasRecords) {}
+  /// @param from the offset from which aborted transactions matter. A consumer that is told of one
+  ///   whose marker was skipped drops its producer's later records
+  public record Result(LogSlice slice, boolean hasRecords, long from) {}
 
-  private static final Result NOTHING = new Result(LogSlice.none(), false);
+  private static final Result NOTHING = new Result(LogSlice.none(), false, -1);
 
   private ConsumerReads() {}
 
@@ -47,15 +49,16 @@ public final class ConsumerReads {
       if (!(read instanceof Read.Ready<LogSlice>(LogSlice slice))) {
         return read.asPending();
       } else if (!slice.isSparse()) {
-        return Read.ready(new Result(slice, slice.sizeInBytes() > 0));
+        return Read.ready(new Result(slice, slice.sizeInBytes() > 0, from));
       }
       try (slice) {
         Batches batches = new Batches(slice, from);
         if (!batches.ranges.isEmpty()) {
-          return Read.ready(new Result(slice.narrowTo(batches.ranges, batches.hasMore()), true));
+          return Read.ready(
+              new Result(slice.narrowTo(batches.ranges, batches.hasMore()), true, from));
         }
         if (!slice.isCut()) {
-          return Read.ready(new Result(slice.narrowTo(List.of(batches.last), false), false));
+          return Read.ready(new Result(slice.narrowTo(List.of(batches.last), false), false, from));
         }
         Read<Long> skipped = skip(log, batches, bound);
         if (!(skipped instanceof Read.Ready<Long>(Long next))) {

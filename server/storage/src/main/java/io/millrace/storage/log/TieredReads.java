@@ -93,7 +93,7 @@ final class TieredReads {
           return read;
         }
         List<AbortedTransaction> found = new ArrayList<>(stored);
-        if (remote.openFrom() >= 0 && remote.openFrom() < bound) {
+        if (remote.endOffset() < bound || (remote.openFrom() >= 0 && remote.openFrom() < bound)) {
           found.addAll(lookUps.aborted(Math.max(remote.endOffset(), localStart), bound));
         }
         if (local.startOffset() == localStart) {
