@@ -19,7 +19,6 @@ public final class Replica {
   private volatile Throttled throttled = Throttled.NEVER;
   private volatile boolean isBalancing;
 
-  /// Whether the replica has followed a leader since the log was opened.
   private volatile boolean hasFollowed;
 
   /// The roles in which the [ReplicationThrottle] of this broker applies to the partition (KIP-73).
@@ -109,6 +108,11 @@ public final class Replica {
     }
     log.restartAt(offset, producers);
     highWatermark = offset;
+  }
+
+  /// Whether the replica has followed a leader since the log was opened.
+  public boolean hasFollowed() {
+    return hasFollowed;
   }
 
   void noteFollowing() {

@@ -39,6 +39,11 @@ public final class UndeletedTransactions implements PartitionListener {
   @Override
   public void beforeLeading(LedPartition partition) {
     lostMarkers.watch(partition, finish(partition));
+    for (Deletion each : metadata.committed().topics().trash().deletionsOf(partition.topicId())) {
+      if (!each.key().name().equals(partition.name().topic())) {
+        partition.log().noteRenamed(each.key().returnEpoch());
+      }
+    }
   }
 
   /// Writes the markers whose outcomes are known. Returns the producers that are left.

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -420,6 +421,82 @@ final class UndeleteTest {
               assertThat(directories(node, "-trash")).isEmpty();
               assertThat(directories(node, "-delete")).isEmpty();
             }
+          });
+    }
+  }
+
+  /// Its sequence numbers begin at 0 again, like those of the records that the topic has.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 8})
+  void aProducerContinuesUnderTheNewName(int count) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            fill(client, "a", 3, Collections.nCopies(count, "old").toArray(String[]::new));
+            topics.delete("a");
+            topics.undelete("a", "b");
+            List.of("1", "2", "3").forEach(value -> client.topic("b").send("key", value));
+            assertThat(read(client, "b")).hasSize(count + 3).endsWith("1", "2", "3");
+          });
+    }
+  }
+
+  @Test
+  void anAddedPartitionBeginsAfterTheDeletion() {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            fill(client, "a", 3, "1");
+            topics.delete("a");
+            topics.undelete("a");
+            topics.grow("a", 2);
+            var topic = scenario.cluster.image().topic("a").orElseThrow();
+            int returnEpoch =
+                scenario
+                    .cluster
+                    .image()
+                    .topics()
+                    .trash()
+                    .deletionsOf("a")
+                    .getFirst()
+                    .key()
+                    .returnEpoch();
+            assertThat(topic.partitions().values())
+                .hasSize(2)
+                .allMatch(each -> each.leaderEpoch() >= returnEpoch);
+          });
+    }
+  }
+
+  @Test
+  void anOldCopyOfADiskDoesNotWinOverCompleteLogsWithoutCheckpoints() {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
+      run(scenario, (client, _) -> fill(client, "a", 3, "1"));
+      scenario.pass(Duration.ofSeconds(10));
+      Node node = scenario.cluster.node(1);
+      var old = node.host().disk().backUp(DATA);
+      run(
+          scenario,
+          (client, topics) -> {
+            client.topic("a").send("key", "2");
+            topics.delete("a");
+          });
+      scenario.pass(Duration.ofSeconds(10));
+      for (Node each : scenario.cluster.nodes()) {
+        each.crash();
+        each.host().disk().files(DATA).stream()
+            .filter(file -> file.toString().endsWith("-trash/millrace-checkpoint"))
+            .forEach(file -> each.host().disk().tamper(file, Optional.empty()));
+      }
+      node.host().disk().restore(DATA, old);
+      restart(scenario, scenario.cluster.nodes());
+      run(
+          scenario,
+          (client, topics) -> {
+            topics.undelete("a");
+            assertThat(read(client, "a")).containsExactly("1", "2");
           });
     }
   }

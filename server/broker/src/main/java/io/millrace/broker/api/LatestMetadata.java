@@ -1,5 +1,6 @@
 package io.millrace.broker.api;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.cluster.peer.ControllerUnavailableException;
 import io.millrace.host.Deadline;
 import io.millrace.listeners.request.ApiHandler;
@@ -57,14 +58,21 @@ public final class LatestMetadata {
     }
   }
 
-  /// Waits, with a timeout, until this node has everything that is committed now.
-  public void await() throws InterruptedException {
-    if (link.isLeading().getAsBoolean() || !link.clock().isPast(restEnd)) {
-      return;
+  /// Waits, with a timeout, until this node has everything that is committed now. Returns whether
+  /// it has.
+  @CanIgnoreReturnValue
+  public boolean await() throws InterruptedException {
+    if (link.isLeading().getAsBoolean()) {
+      return true;
     }
-    if (!catchUp(link.clock().deadlineIn(LIMIT))) {
+    if (!link.clock().isPast(restEnd)) {
+      return false;
+    }
+    boolean isCurrent = catchUp(link.clock().deadlineIn(LIMIT));
+    if (!isCurrent) {
       restEnd = link.clock().deadlineIn(REST);
     }
+    return isCurrent;
   }
 
   private boolean catchUp(Deadline deadline) throws InterruptedException {

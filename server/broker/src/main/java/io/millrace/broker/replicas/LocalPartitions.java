@@ -299,6 +299,7 @@ public final class LocalPartitions implements ImageListener {
       } else if (placement.leader() == brokerId) {
         roles.lead(name, replica, registration, config.get(BrokerKeys.MIN_INSYNC_REPLICAS));
       } else {
+        dropIfOutdated(replica, home.get(), placement);
         roles.follow(name, replica, registration);
       }
     } catch (LogDirectoryFailedException e) {
@@ -315,6 +316,24 @@ public final class LocalPartitions implements ImageListener {
         LOG.error("Cannot open the log of {}: {}", name, e.getMessage(), e);
       }
       reportUnopened(name, topic.id(), placement);
+    }
+  }
+
+  /// Empties a compacted log on a restored disk before it first follows. The leader may have
+  /// removed tombstones since, and their keys would keep their old values here.
+  private void dropIfOutdated(Replica replica, LogDirectory home, Partition placement)
+      throws IOException {
+    PartitionLog log = replica.log();
+    if (storage.directories().isRolledBack(home.directoryId())
+        && log.config().retention().isCompacting()
+        && !replica.hasFollowed()
+        && !placement.isComplete(brokerId)
+        && placement.uncleanEpoch() <= log.latestEpoch()
+        && log.logEndOffset() > 0) {
+      LOG.info(
+          "{} is compacted and on a restored disk, so all of it is copied again", log.partition());
+      roles.end(log.partition());
+      replica.resetTo(0);
     }
   }
 

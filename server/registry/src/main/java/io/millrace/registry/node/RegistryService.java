@@ -137,8 +137,12 @@ public final class RegistryService {
 
   /// Returns a state with all changes that were acknowledged before this call.
   RegistryState current(Deadline deadline) throws IOException, InterruptedException {
-    topic.isOwnedByNow(broker.metadata, broker.latest);
+    boolean isCertain = topic.isOwned(broker.metadata.committed()) || broker.latest.await();
     Optional<Topic> own = topic.find(broker.metadata.committed());
+    if (own.isEmpty() && !isCertain) {
+      // Clients take "no such schema" as final.
+      throw new IOException("no controller confirms that its topic does not exist");
+    }
     return own.isEmpty() ? RegistryState.EMPTY : replica.current(own.get(), deadline).state();
   }
 

@@ -1,6 +1,5 @@
 package io.millrace.registry.node;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.broker.api.LatestMetadata;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
@@ -33,7 +32,6 @@ public record RegistryTopic(String name) {
 
   /// Like [#isOwned], but before it says no, it waits for what the controller has committed:
   /// another broker may just have created the topic.
-  @CanIgnoreReturnValue
   boolean isOwnedByNow(CommittedMetadata metadata, LatestMetadata latest)
       throws InterruptedException {
     if (!isOwned(metadata.committed())) {

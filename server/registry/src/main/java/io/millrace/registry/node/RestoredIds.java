@@ -25,6 +25,8 @@ final class RestoredIds {
       // A restore to a time before an earlier restore has to skip the IDs of both.
       long clusters =
           Math.max(1, Math.round((restored.nextOffset() - restored.end()) / SKIPPED_OFFSETS));
+      // An earlier restore may not have stored its floor by the restored time.
+      clusters = Math.max(clusters, sources);
       return Optional.of(StoreRecord.floor(IdFloor.after(state, restored.nextOffset(), clusters)));
     }
     // The first schema may have been registered after the restored time.

@@ -8,11 +8,13 @@ import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.Checkpoints;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.checkpoint.SwapMark;
+import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.log.LogHome;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.segment.Deletions;
+import io.millrace.storage.segment.SegmentScanner;
 import io.millrace.storage.segment.SegmentState;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -191,7 +193,7 @@ public final class DeletedLogs {
         || SwapMark.isIn(disk, kept)
         || disk.exists(kept.resolve(LogNames.BEING_TRUNCATED))) {
       // Only recovery can tell what it holds.
-      return files.segments().isEmpty() ? Optional.empty() : Optional.of(new Intact(false, -1, -1));
+      return files.segments().isEmpty() ? Optional.empty() : Optional.of(scan(kept, files));
     }
     Set<Long> present = new TreeSet<>(files.segments());
     for (SegmentState segment : state.get().segments()) {
@@ -202,8 +204,38 @@ public final class DeletedLogs {
         return Optional.empty();
       }
     }
-    return state.map(
-        each -> new Intact(each.isExact(), each.epochs().latestEpoch(), each.offsets().end()));
+    CheckpointedLog known = state.get();
+    return Optional.of(
+        known.isExact()
+            ? new Intact(true, known.epochs().latestEpoch(), known.offsets().end())
+            : scan(kept, files));
+  }
+
+  /// Finds the end of a log in its batches. By their checkpoints, an old copy of a disk may look
+  /// longer than a complete log.
+  private Intact scan(Path kept, LogFiles files) throws IOException {
+    TreeSet<Long> bases = new TreeSet<>(files.segments());
+    for (long base : bases.descendingSet()) {
+      try (Disk.File file = disk.openReadOnly(kept.resolve(LogNames.file(base, LogNames.LOG)))) {
+        int size = (int) file.size();
+        int[] epoch = {-1};
+        SegmentScanner scanner = new SegmentScanner(file, size);
+        int end =
+            scanner.scan(
+                0,
+                size,
+                base,
+                false,
+                (window, at, _, _) -> {
+                  epoch[0] = BatchHeader.leaderEpoch(window, at);
+                  return true;
+                });
+        if (end > 0) {
+          return new Intact(false, epoch[0], scanner.expectedOffset());
+        }
+      }
+    }
+    return new Intact(false, -1, bases.isEmpty() ? -1 : bases.last());
   }
 
   /// Measures the logs that are new, and returns the bytes of each topic.

@@ -92,7 +92,16 @@ final class LogAppends {
       }
     }
     state.noteReplicated();
-    return write(state, batches, BatchHeader.baseOffset(batches, batches.position()), -1, nowMs);
+    long firstOffset = BatchHeader.baseOffset(batches, batches.position());
+    if (nextOffset - firstOffset <= Integer.MAX_VALUE) {
+      return write(state, batches, firstOffset, -1, nowMs);
+    }
+    // No segment holds offsets that far apart. Each restore skips a billion.
+    for (batch.wrap(batches); batch.next(); ) {
+      state.append(batch.slice(), nowMs);
+      state.requestFlushIfDue();
+    }
+    return new AppendResult(firstOffset, nextOffset - 1, -1, state.startOffset(), false);
   }
 
   /// Appends the marker that ends a transaction, unless the producer's last entry is the same

@@ -65,6 +65,7 @@ public final class PartitionLog {
   private final FlushedLog flushed = new Flushed();
   private final TieredReads reads;
   private volatile @Nullable OffsetRange reserved;
+  private volatile Supplier<@Nullable RemoteLog> futureRemote = () -> null;
   private final LogReshaping reshaping;
   private final LogDamage damage;
   private volatile AppendRules rules;
@@ -179,6 +180,17 @@ public final class PartitionLog {
     guarded.change(state -> state.setTiered(() -> remote.get() != null));
   }
 
+  /// The part of the partition in the store if it is tiered, or is about to be; else null.
+  public @Nullable RemoteLog futureRemote() {
+    RemoteLog remote = remote();
+    return remote != null ? remote : futureRemote.get();
+  }
+
+  /// Sets the source of [#futureRemote].
+  public void attachFuture(Supplier<@Nullable RemoteLog> remote) {
+    futureRemote = remote;
+  }
+
   /// The offset that the next record gets.
   public long logEndOffset() {
     return view.endOffset();
@@ -260,6 +272,12 @@ public final class PartitionLog {
           LogAppends.skipTo(state, state.nextOffsetAfterLoss(), leaderEpoch, clock.wallMs());
           return start;
         });
+  }
+
+  /// Tells a leader that its topic has had another name before `leaderEpoch`.
+  public void noteRenamed(int leaderEpoch) {
+    long offset = Math.max(1, endOffsetForEpoch(leaderEpoch - 1).endOffset());
+    guarded.change(state -> state.leadership().noteRenamed(offset));
   }
 
   /// Keeps a leader from assigning offsets that another cluster may have assigned. Its log ends at

@@ -30,6 +30,9 @@ public final class LogLeadership {
   /// Appends of earlier leader epochs are refused.
   private int firstEpoch;
 
+  /// The offset at which the topic got its present name; 0 if it has had no other.
+  private long renamedAt;
+
   /// The time by which clients have retried all batches that the previous leader left
   /// unacknowledged; null if there was no previous leader.
   private @Nullable Deadline settledAt;
@@ -45,6 +48,14 @@ public final class LogLeadership {
     firstEpoch = leaderEpoch;
     settledAt = isTakenOver ? clock.deadlineIn(RETRY_WINDOW) : null;
     heldBack.clear();
+  }
+
+  public void noteRenamed(long offset) {
+    renamedAt = offset;
+  }
+
+  long renamedAt() {
+    return renamedAt;
   }
 
   public void end(int leaderEpoch) {

@@ -3,6 +3,7 @@ package io.millrace.storage.producer;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.protocol.record.TimestampType;
 import io.millrace.storage.segment.EndMarker;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,10 @@ public final class ProducerRules {
     short epoch = batch.producerEpoch();
     if (state != null) {
       int slot = state.findDuplicate(epoch, batch.baseSequence(), batch.lastSequence());
+      if (leadership.renamedAt() > 0 && isRestart(state, batch, slot, leadership.renamedAt())) {
+        checkTransaction(producers, state, batch, guard);
+        return NEW;
+      }
       if (slot >= 0) {
         return slot;
       }
@@ -77,6 +82,22 @@ public final class ProducerRules {
               + state.epoch());
     }
     return NEW;
+  }
+
+  /// Whether a batch only looks like a duplicate, because clients count sequence numbers by the
+  /// name of a topic, and this one was undeleted under another name.
+  private static boolean isRestart(
+      ProducerState state, BatchCursor batch, int slot, long renamedAt) {
+    if (batch.producerEpoch() != state.epoch()
+        || batch.baseSequence() > state.lastSequence()
+        || (slot >= 0 && state.timestampAt(slot) == batch.maxTimestamp())) {
+      return false;
+    }
+    // Until a client learns of the deletion, the old name reaches the topic by its id.
+    return state.firstOffsetAt(state.slot(0)) < renamedAt
+        || (batch.baseSequence() == 0
+            && batch.timestampType() == TimestampType.CREATE_TIME
+            && batch.maxTimestamp() > state.lastTimestamp());
   }
 
   /// Checks a batch that a coordinator appends for a producer: transactional offset commits, which

@@ -186,9 +186,14 @@ public final class ProducerState {
     return baseSequence == (last == NO_SEQUENCE ? 0 : RecordBatches.incrementSequence(last, 1));
   }
 
-  /// Adds a batch. A new epoch starts with an empty window.
+  /// Adds a batch. A new epoch starts with an empty window, and so do sequence numbers that go
+  /// back.
   void add(short batchEpoch, int lastSequence, long lastOffset, int offsetDelta, long timestamp) {
     moveTo(batchEpoch);
+    int baseSequence = lastSequence - offsetDelta;
+    if (baseSequence >= 0 && baseSequence <= lastSequence() && !isNext(batchEpoch, baseSequence)) {
+      count = 0;
+    }
     if (count == 0) {
       isGapless = lastSequence == offsetDelta;
     }

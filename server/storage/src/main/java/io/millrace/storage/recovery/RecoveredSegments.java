@@ -389,7 +389,12 @@ final class RecoveredSegments {
       findings.endLoss(endOffset, later.getFirst().baseOffset());
       endOffset = end;
       segments.addAll(later);
-    } else if (segments.isEmpty()) {
+      return;
+    }
+    if (end > endOffset) {
+      findings.reserve(endOffset, end);
+    }
+    if (segments.isEmpty()) {
       startAt(endOffset);
     }
   }

@@ -522,4 +522,16 @@ final class PartitionLogTest {
       return -1;
     }
   }
+
+  @Test
+  void replicatedBatchesMayBeBillionsOfOffsetsApart(@TempDir Path other) throws IOException {
+    List<Long> offsets = List.of(0L, 1_000_000_000L, 2_000_000_000L, 3_000_000_000L);
+    ByteBuffer batches = ByteBuffer.allocate(1000);
+    offsets.forEach(offset -> batches.put(Fixture.batch(1, 10, 1).putLong(0, offset)));
+    try (LogDirectory restored = Fixture.open(other)) {
+      PartitionLog wide = Fixture.openLog(restored, Fixture.CONFIG);
+      wide.append(batches.flip(), 0, AppendOrigin.REPLICATION);
+      assertThat(Fixture.readAll(wide, 0, 1000)).map(Fixture.Stored::baseOffset).isEqualTo(offsets);
+    }
+  }
 }

@@ -40,7 +40,9 @@ public record RemoteLogs(
   /// Lets reads of a log go on in the store whenever its partition is tiered, and keeps its
   /// compaction behind the backup.
   public void attach(PartitionLog log) {
-    log.attach(new Source(this, log.topicId(), log.partition()));
+    Source source = new Source(this, log.topicId(), log.partition());
+    log.attach(source);
+    log.attachFuture(source::ifEnabled);
     log.reshaping().holds().put("backup", new BackupHold(this, log));
   }
 
@@ -81,6 +83,13 @@ public record RemoteLogs(
         seen = last;
       }
       return last.log;
+    }
+
+    @Nullable RemoteLog ifEnabled() {
+      PartitionArchive archive = logs.catalog.committed().archive().of(topicId, partition);
+      return logs.topics.apply(topic).get(TopicKeys.REMOTE_STORAGE_ENABLE)
+          ? new View(this, new ArchivedLog(archive, logs.downloads))
+          : null;
     }
   }
 

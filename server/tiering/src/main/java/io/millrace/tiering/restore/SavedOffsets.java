@@ -48,6 +48,9 @@ final class SavedOffsets {
   private final Map<Key, Value> values = new LinkedHashMap<>();
   private final Map<Key, ShareStartReplay> shareStates = new HashMap<>();
 
+  /// The topics that are restored. A deleted one may have had the name of one of them.
+  private final Map<Uuid, String> names = new HashMap<>();
+
   /// The keys with only later commits, whose earlier ones compaction may have removed.
   private final Set<Key> uncertain = new HashSet<>();
 
@@ -68,6 +71,7 @@ final class SavedOffsets {
   /// Returns the offsets in these topics. None is beyond the end of its restored partition.
   List<RestoredOffset> in(List<RestorePlan.RestoredTopic> topics)
       throws IOException, InterruptedException {
+    topics.forEach(each -> names.put(each.topic().id(), each.topic().name()));
     replay(OFFSETS, GroupMachine.SCHEMAS);
     replay(SHARE_STATE, ShareStateMachine.SCHEMAS);
     Map<String, RestorePlan.RestoredTopic> byName = new HashMap<>();
@@ -219,11 +223,7 @@ final class SavedOffsets {
   }
 
   private @Nullable Key shareKey(String group, Uuid topicId, int partition) {
-    return backup
-        .image()
-        .topics()
-        .findKept(topicId)
-        .map(topic -> new Key(group, true, topic.name(), partition))
-        .orElse(null);
+    String topic = names.get(topicId);
+    return topic == null ? null : new Key(group, true, topic, partition);
   }
 }

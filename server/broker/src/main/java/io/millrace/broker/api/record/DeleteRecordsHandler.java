@@ -55,7 +55,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
 
     boolean isDone() {
       return partition == null
-          || (partition.log().remote() == null && partition.lowWatermark() >= offset);
+          || (partition.log().futureRemote() == null && partition.lowWatermark() >= offset);
     }
 
     DeleteRecordsResponse.DeleteRecordsPartitionResult await(Deadline deadline)
@@ -63,13 +63,15 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
       if (partition == null) {
         return result(UNKNOWN_LOW_WATERMARK, error);
       }
-      RemoteLog remote = partition.log().remote();
+      RemoteLog remote = partition.log().futureRemote();
       if (remote != null) {
         // The metadata hold the start of a tiered partition, whichever replica leads it.
         ErrorCode outcome = remote.deleteBefore(offset, partition.leaderEpoch(), deadline);
-        return result(
-            outcome == ErrorCode.NONE ? partition.log().firstOffset() : UNKNOWN_LOW_WATERMARK,
-            outcome);
+        if (outcome != ErrorCode.NONE) {
+          return result(UNKNOWN_LOW_WATERMARK, outcome);
+        } else if (partition.log().remote() != null) {
+          return result(partition.log().firstOffset(), outcome);
+        }
       }
       ErrorCode outcome = partition.awaitDeleted(offset, deadline);
       return outcome == ErrorCode.NOT_LEADER_OR_FOLLOWER

@@ -123,11 +123,20 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
               ? assigned
               : placer.place(more, topic.replicationFactor(), situation.entropy());
       Outcome outcome = limits.take(topic.name(), replicas);
+      // Records of an earlier epoch would count as written before the topic was deleted.
+      int firstEpoch =
+          image.topics().trash().deletionsOf(topic.id()).stream()
+              .mapToInt(each -> each.key().returnEpoch())
+              .max()
+              .orElse(0);
       for (int i = 0; outcome.isDone() && i < more; i++) {
         Partition partition =
             Assignments.newPartition(situation, List.copyOf(replicas.get(i)), directories)
                 .with(assigned == null ? Placement.FREE : Placement.PINNED);
-        records.add(partition.toRecord(topic.id(), existing + i));
+        records.add(
+            partition.toRecord(topic.id(), existing + i).toBuilder()
+                .leaderEpoch(firstEpoch)
+                .build());
       }
       return outcome;
     }

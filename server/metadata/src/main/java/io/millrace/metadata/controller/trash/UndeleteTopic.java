@@ -120,6 +120,14 @@ public record UndeleteTopic(
     if (complete.values().stream().anyMatch(Copy::isSealed)) {
       complete.values().removeIf(copy -> !copy.isSealed());
     } else if (!complete.isEmpty() && absent(image, before).isEmpty()) {
+      // A log whose records are all deleted or in the store has no epoch. Its end is committed.
+      long committed =
+          complete.values().stream()
+              .filter(copy -> copy.leaderEpoch() < 0)
+              .mapToLong(Copy::endOffset)
+              .max()
+              .orElse(-1);
+      complete.values().removeIf(copy -> copy.endOffset() < committed);
       Copy longest = Collections.max(complete.values(), BY_LENGTH);
       complete.values().removeIf(copy -> BY_LENGTH.compare(copy, longest) < 0);
     } else {
