@@ -94,6 +94,13 @@ final class StorageNemesis {
     if (recorded.stream().anyMatch(each -> each.stamp() <= old.offset())) {
       return;
     }
+    // After an undelete one replica may be the only complete one. Its loss needs an operator.
+    if (cluster.image().topics().all().stream()
+        .filter(topic -> !cluster.image().topics().trash().deletionsOf(topic.id()).isEmpty())
+        .flatMap(topic -> topic.partitions().values().stream())
+        .anyMatch(each -> !each.isCompleteWithout(node.id()))) {
+      return;
+    }
     note.accept(ClusterNemesis.Fault.DISK_GOES_BACK, node);
     // With all others down, the node is still in sync or eligible when it comes back.
     boolean areAllDown = random.nextBoolean();

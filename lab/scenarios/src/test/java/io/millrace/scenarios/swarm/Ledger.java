@@ -87,7 +87,9 @@ final class Ledger {
   private TopicLedger latestNamed(String name) {
     return topics.values().stream()
         .filter(each -> each.names.contains(name))
-        .max(Comparator.comparingLong(each -> each.deletedNanos))
+        .max(
+            Comparator.<TopicLedger>comparingLong(each -> each.deletedNanos)
+                .thenComparing(each -> each.name.equals(name)))
         .orElseThrow();
   }
 
@@ -193,6 +195,7 @@ final class Ledger {
           .topic(topic.id)
           .ifPresent(restored -> topic.abandonFrom(restored.partitionCount()));
       topic.mayBePurged = !site.image().topics().isKept(topic.id);
+      topic.mayBeDeleted |= topic.mayBePurged;
     }
     isRewinding = false;
     watch(site);

@@ -81,8 +81,7 @@ final class NodesFeature implements Feature {
         });
   }
 
-  @Override
-  public void setUp() {
+  private void endDrains() {
     if (mayDrain) {
       mayDrain = false;
       world.run(
@@ -172,6 +171,7 @@ final class NodesFeature implements Feature {
   @Override
   public void audit() {
 
+    endDrains();
     endCopy();
     takeCopy();
   }

@@ -271,6 +271,7 @@ final class QueuesFeature implements Feature {
                             each.value() != null,
                             Boolean::logicalOr));
           });
+      world.attend();
       rejected.removeIf(
           each ->
               hasLetter(each, areCopies.get(each.partition + " " + each.offset))

@@ -141,6 +141,8 @@ final class SchemasFeature implements Feature {
 
   @Override
   public String observe() {
-    return world.ask("the subjects", client -> call(client, "GET", "/subjects", ""));
+    String subjects = world.ask("the subjects", client -> call(client, "GET", "/subjects", ""));
+    // A registry keeps in memory what its log has lost.
+    return world.hasReportedLoss(TOPIC) ? "" : subjects;
   }
 }

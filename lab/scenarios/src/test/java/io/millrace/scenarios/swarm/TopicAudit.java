@@ -59,9 +59,14 @@ final class TopicAudit {
       if (!ends.equals(client.offsets().stable(partitions))) {
         throw new ClientException.TimedOut("a transaction is open in " + name, false, null);
       }
+      Map<TopicPartition, Long> starts = client.offsets().start(partitions);
       long began = Machinery.of(client).host().clock().wallMs();
       List<StoredRecord<String, String>> records = new ArrayList<>();
       client.topic(name).read().untilEnd().forEach(records::add);
+      if (!starts.equals(client.offsets().start(partitions))) {
+        throw new ClientException.TimedOut(
+            "retention has overtaken the reader of " + name, false, null);
+      }
       long tookMs = Machinery.of(client).host().clock().wallMs() - began;
       return new Contents(
           view.id(), records, partitions.stream().map(ends::get).toList(), nowMs + tookMs + 1_000);
@@ -109,7 +114,8 @@ final class TopicAudit {
     for (Entry entry : topic.entries) {
       if (present.contains(entry)) {
         checkNotTrimmed(entry, horizonNanos);
-        if (mayHaveExpired(entry)) {
+        boolean isReplaced = entry.isTombstone || newest.get(slot(entry)) != entry;
+        if (mayHaveExpired(entry) || (topic.mayCompact() && isReplaced)) {
           gone.add(entry);
         }
       } else if (entry.dueNanos < horizonNanos && entry.topic == topic) {
@@ -143,8 +149,13 @@ final class TopicAudit {
             || mayHaveExpired(entry)
             || (topic.mayCompact() && mayBeCompacted(entry, last)),
         () ->
-            "%s is lost, and nothing has reported that. The partitions end at %s"
-                .formatted(entry, contents.ends));
+            "%s is lost, and nothing has reported that. The partitions end at %s. Its key has %s"
+                .formatted(
+                    entry,
+                    contents.ends,
+                    topic.entries.stream()
+                        .filter(each -> slot(each).equals(slot(entry)))
+                        .toList()));
   }
 
   /// A job replaces no other. Retention may remove it from disk while the store has older ones.
