@@ -61,7 +61,10 @@ final class CompareCommand implements Callable<Integer> {
     CROWD,
     BULK,
     TINY_RECORDS,
+    LZ4,
+    ZSTD,
     STEADY,
+    PIPELINE,
     FAN_OUT,
     CATCH_UP,
     REPLICATED_SMALL_BATCHES;
@@ -135,7 +138,8 @@ final class CompareCommand implements Callable<Integer> {
       names = "--latency-seconds",
       description =
           "Measured time per round of latency, commits and transactions, after half of it as"
-              + " warm-up. Each workload lasts about half as long. Default: ${DEFAULT-VALUE}.")
+              + " warm-up. Each workload lasts about half as long. Also the measured time of"
+              + " steady and pipeline. Default: ${DEFAULT-VALUE}.")
   private int latencySeconds = 30;
 
   @Option(
@@ -167,7 +171,8 @@ final class CompareCommand implements Callable<Integer> {
 
   @Option(
       names = "--shape-seconds",
-      description = "Measured time of each shape. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Measured time of each shape but steady and pipeline. Default: ${DEFAULT-VALUE}.")
   private int shapeSeconds = 8;
 
   @Option(
@@ -213,6 +218,10 @@ final class CompareCommand implements Callable<Integer> {
       System.err.printf(
           "--warm-seconds is %d and --shape-seconds %d. They must be at least 0 and 1.%n",
           warmSeconds, shapeSeconds);
+      return 2;
+    }
+    if (latencySeconds < 1) {
+      System.err.printf("--latency-seconds is %d. It must be at least 1.%n", latencySeconds);
       return 2;
     }
     if (before != null) {
@@ -324,7 +333,18 @@ final class CompareCommand implements Callable<Integer> {
       case CONTROLLER -> clustered(new ControllerPart(metadataPartitions, kills));
       case REPLICATION -> clustered(new ReplicationPart(repository, size, idle));
       case CLUSTER_PARTITIONS -> clustered(new ClusterPartitionsPart(clusterPartitions));
-      case SMALL_BATCHES, WIDE, SINGLE, CROWD, BULK, TINY_RECORDS, STEADY, FAN_OUT, CATCH_UP ->
+      case SMALL_BATCHES,
+          WIDE,
+          SINGLE,
+          CROWD,
+          BULK,
+          TINY_RECORDS,
+          LZ4,
+          ZSTD,
+          STEADY,
+          PIPELINE,
+          FAN_OUT,
+          CATCH_UP ->
           alone(shapePart(name));
       case REPLICATED_SMALL_BATCHES -> clustered(shapePart(name));
       case SHAPES -> throw new IllegalArgumentException(name + " is a group of parts");
@@ -332,10 +352,9 @@ final class CompareCommand implements Callable<Integer> {
   }
 
   private ShapePart shapePart(PartName name) {
-    return new ShapePart(
-        Shape.valueOf(name.name()),
-        Duration.ofSeconds(warmSeconds),
-        Duration.ofSeconds(shapeSeconds));
+    Shape shape = Shape.valueOf(name.name());
+    int seconds = shape.isForLatency() ? latencySeconds : shapeSeconds;
+    return new ShapePart(shape, Duration.ofSeconds(warmSeconds), Duration.ofSeconds(seconds));
   }
 
   /// The brokers, rotated so that each round starts with a different one.
@@ -394,7 +413,8 @@ final class CompareCommand implements Callable<Integer> {
             .orElse("unknown CPU");
     String load =
         only.stream().allMatch(PartName::isShape)
-            ? "each shape for " + shapeSeconds + " s after a warm-up of " + warmSeconds + " s"
+            ? "each shape for %d s (%d s for latency) after a warm-up of %d s"
+                .formatted(shapeSeconds, latencySeconds, warmSeconds)
             : "records of 1 KB, batches of 64 KB, " + size + " GB";
     return """
         ## Millrace beside Apache Kafka %s

@@ -2,6 +2,8 @@ package io.millrace.bench;
 
 import io.millrace.bench.load.Clients;
 import io.millrace.bench.load.ProcessUsage;
+import io.millrace.bench.raw.Latencies;
+import io.millrace.bench.raw.Percentile;
 import io.millrace.bench.raw.RawLoad;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeProcess;
@@ -11,10 +13,13 @@ import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/// Throughput, CPU time and latency of brokers under a [Shape], after a warm-up with the same load.
-/// The topic has a replica on every node.
+/// Throughput, CPU time, disk writes and latency of brokers under a [Shape], after a warm-up with
+/// the same load. The topic has a replica on every node.
 final class ShapePart implements Part, ClusterPart {
   private static final String TOPIC = "shape";
+
+/// Millrace keeps journaled records in memory for a second before it writes their segments.
+private static final Duration DEFERRED_WRITES = Duration.ofSeconds(2);
 
   private final Shape shape;
   private final Duration warmUp;
@@ -43,13 +48,19 @@ final class ShapePart implements Part, ClusterPart {
       var topic = new NewTopic(TOPIC, shape.partitions(), (short) nodes.size());
       admin.createTopics(List.of(topic)).all().get();
     }
-    if (warmUp.isPositive()) {
-      measure(bootstrap, nodes, warmUp, (_, _) -> {});
-    }
-    measure(bootstrap, nodes, measured, recorder);
-  }
+// Disk writes include the warm-up, since writes that it defers fall into the measured time.
+long writtenBefore = writtenBytes(nodes);
+long records = warmUp.isPositive() ? measure(bootstrap, nodes, warmUp, (_, _) -> {}) : 0;
+records += measure(bootstrap, nodes, measured, recorder);
+if (!shape.isCatchUp()) {
+Thread.sleep(DEFERRED_WRITES);
+double produced = (double) records * shape.producers().recordBytes();
+recorder.record(shape.disk(), (writtenBytes(nodes) - writtenBefore) / produced);
+}
+}
 
-  private void measure(
+/// Returns the number of records.
+private long measure(
       String bootstrap, List<NodeProcess> nodes, Duration duration, Recorder recorder)
       throws IOException {
     if (shape.isCatchUp()) {
@@ -65,7 +76,7 @@ final class ShapePart implements Part, ClusterPart {
         load.addProducers(shape.producers());
         load.addReadersFromEnd(shape.readers());
       }
-      double before = cpuSeconds(nodes);
+            double before = cpuSeconds(nodes);
       RawLoad.Result result = load.run(duration);
       double used = cpuSeconds(nodes) - before;
       long records = shape.isCatchUp() ? result.recordsRead() : result.recordsAcknowledged();
@@ -74,12 +85,22 @@ final class ShapePart implements Part, ClusterPart {
       }
       recorder.record(shape.throughput(), records / result.seconds());
       recorder.record(shape.cpu(), used * 1e6 / records);
-      if (shape.hasRate()) {
-        RawLoad.Latency latency = result.latency().orElseThrow();
-        recorder.record(shape.p50(), latency.p50Ms());
-        recorder.record(shape.p99(), latency.p99Ms());
+            if (shape.hasRate()) {
+        Latencies latencies = shape.isEndToEnd() ? result.toReader() : result.toAcknowledgement();
+        for (Percentile percentile : Percentile.values()) {
+          recorder.record(shape.latency(percentile), latencies.milliseconds(percentile));
+        }
       }
+return records;
     }
+  }
+
+  private static long writtenBytes(List<NodeProcess> nodes) throws IOException {
+    long sum = 0;
+    for (NodeProcess node : nodes) {
+      sum += ProcessUsage.writtenBytesOf(node.handle());
+    }
+    return sum;
   }
 
   private static double cpuSeconds(List<NodeProcess> nodes) throws IOException {

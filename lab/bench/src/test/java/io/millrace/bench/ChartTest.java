@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.millrace.bench.Results.Sample;
+import io.millrace.bench.raw.Percentile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,8 +62,13 @@ final class ChartTest {
     for (Shape shape : Shape.values()) {
       assertThat(shape.throughput().unit()).isEqualTo("records/s");
       assertThat(shape.cpu().unit()).isEqualTo("µs");
+      if (!shape.isCatchUp()) {
+        assertThat(shape.disk().unit()).isEqualTo("B");
+      }
       if (shape.hasRate()) {
-        assertThat(List.of(shape.p50().unit(), shape.p99().unit())).containsOnly("ms");
+        for (Percentile percentile : Percentile.values()) {
+          assertThat(shape.latency(percentile).title()).endsWith(percentile.label() + ", ms");
+        }
       }
     }
   }

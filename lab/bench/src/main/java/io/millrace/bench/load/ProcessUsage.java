@@ -39,6 +39,21 @@ public record ProcessUsage(double cpuSeconds, long residentBytes, long proportio
     return cpuSeconds;
   }
 
+  /// The bytes that a process has caused to be written to disk. Linux counts a page when it becomes
+  /// dirty, so this includes what is still in the page cache.
+  public static long writtenBytesOf(ProcessHandle process) throws IOException {
+    long bytes = 0;
+    for (ProcessHandle part : withDescendants(process)) {
+      bytes += writtenBytes(Files.readAllLines(Path.of("/proc", part.pid() + "", "io")));
+    }
+    return bytes;
+  }
+
+  /// Not `wchar`, which includes sockets and lacks mapped files.
+  static long writtenBytes(List<String> io) {
+    return Long.parseLong(field("write_bytes", io));
+  }
+
   static List<ProcessHandle> withDescendants(ProcessHandle process) {
     return Stream.concat(Stream.of(process), process.descendants()).toList();
   }
@@ -54,9 +69,13 @@ public record ProcessUsage(double cpuSeconds, long residentBytes, long proportio
 
   /// The value of a line such as `VmRSS: 1234 kB`.
   static long kilobytesOf(String name, List<String> lines) {
+    return Long.parseLong(field(name, lines).replace("kB", "").strip());
+  }
+
+  private static String field(String name, List<String> lines) {
     for (String line : lines) {
       if (line.startsWith(name + ":")) {
-        return Long.parseLong(line.substring(name.length() + 1).replace("kB", "").strip());
+        return line.substring(name.length() + 1).strip();
       }
     }
     throw new IllegalArgumentException("no line " + name + ": in " + lines);

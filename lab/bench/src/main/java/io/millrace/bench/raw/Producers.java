@@ -1,5 +1,7 @@
 package io.millrace.bench.raw;
 
+import io.millrace.protocol.record.Compression;
+
 /// The producers of a [RawLoad] and the requests that they send.
 ///
 /// @param count the number of producers; each has a connection to every leader
@@ -10,7 +12,33 @@ public record Producers(
     int partitionsPerRequest,
     int recordsPerBatch,
     int recordBytes,
-    int requestsPerSecond) {
+    int requestsPerSecond,
+    Compression compression) {
+  /// Producers that do not compress.
+  public Producers(
+      int count,
+      int partitionsPerRequest,
+      int recordsPerBatch,
+      int recordBytes,
+      int requestsPerSecond) {
+    this(
+        count,
+        partitionsPerRequest,
+        recordsPerBatch,
+        recordBytes,
+        requestsPerSecond,
+        Compression.NONE);
+  }
+
+  boolean isCompressed() {
+    return compression != Compression.NONE;
+  }
+
+  /// Whether each batch tells its readers when it was due: see [BatchLayout#DUE_TIME_FROM_END].
+  boolean hasDueTimes() {
+    return hasRate() && !isCompressed() && recordBytes >= Long.BYTES;
+  }
+
   public boolean hasRate() {
     return requestsPerSecond > 0;
   }

@@ -1,6 +1,5 @@
 package io.millrace.bench.raw;
 
-import io.millrace.bench.load.Percentiles;
 import io.millrace.bench.raw.Setup.Leader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -24,17 +22,15 @@ public final class RawLoad implements Closeable {
   ///
   /// @param recordsRead the sum over all readers
   /// @param seconds the time until the last records were acknowledged or read
-  /// @param latency present if the producers have a rate
+  /// @param toAcknowledgement one for each request, if the producers have a rate
+  /// @param toReader one for each batch and reader, if the readers follow such producers
   public record Result(
       long requests,
       long recordsAcknowledged,
       long recordsRead,
       double seconds,
-      Optional<Latency> latency) {}
-
-  /// The time from when a request was due until it was acknowledged. So a stall of the broker
-  /// counts for all requests that it delays.
-  public record Latency(double p50Ms, double p99Ms) {}
+      Latencies toAcknowledgement,
+      Latencies toReader) {}
 
   private final List<Leader> leaders;
   private final Selector selector;
@@ -43,6 +39,7 @@ public final class RawLoad implements Closeable {
   private final List<RawProducer> producers = new ArrayList<>();
   private final List<RawReader> readers = new ArrayList<>();
   private int requestsPerSecond;
+  private int dueTimesPerRequest;
   private long backlog;
 
   /// Waits until the topic's leaders serve all its partitions.
@@ -57,6 +54,7 @@ public final class RawLoad implements Closeable {
       throw new IllegalStateException("the load has producers already");
     }
     requestsPerSecond = shape.requestsPerSecond();
+    dueTimesPerRequest = shape.hasDueTimes() ? shape.partitionsPerRequest() : 0;
     for (int i = 0; i < shape.count(); i++) {
       for (Leader leader : leaders) {
         var producer = new RawProducer(connect(leader), leader, shape, i, tally);
@@ -105,7 +103,11 @@ public final class RawLoad implements Closeable {
     if (requestsPerSecond > 0) {
       long due = Math.ceilDiv(duration.toMillis() * requestsPerSecond, 1000);
       tally.requestsLeft = Math.min(maxRequests, due);
-      tally.keepLatencies(Math.toIntExact(tally.requestsLeft));
+      tally.toAcknowledgement = new Latencies(tally.requestsLeft);
+      if (backlog == 0) { // Older batches have no due times of this run.
+        tally.toReader =
+            new Latencies(tally.requestsLeft * dueTimesPerRequest * readersPerLeader());
+      }
     }
     long startNs = System.nanoTime();
     tally.progressNs = startNs;
@@ -117,18 +119,13 @@ public final class RawLoad implements Closeable {
     } finally {
       timer.interrupt();
     }
-    long[] latenciesNs = tally.sortedLatenciesNs();
     return new Result(
         tally.requestsAcknowledged,
         tally.recordsAcknowledged,
         tally.recordsRead,
         (double) (tally.progressNs - startNs) / NANOS_PER_SECOND,
-        latenciesNs.length == 0
-            ? Optional.empty()
-            : Optional.of(
-                new Latency(
-                    Percentiles.of(latenciesNs, 0.5) / 1e6,
-                    Percentiles.of(latenciesNs, 0.99) / 1e6)));
+        tally.toAcknowledgement,
+        tally.toReader);
   }
 
   private void serve(long startNs, long durationNs) throws IOException {
@@ -173,8 +170,11 @@ public final class RawLoad implements Closeable {
   }
 
   private long unread() {
-    int copies = readers.size() / leaders.size();
-    return backlog + copies * tally.recordsAcknowledged - tally.recordsRead;
+    return backlog + readersPerLeader() * tally.recordsAcknowledged - tally.recordsRead;
+  }
+
+  private int readersPerLeader() {
+    return readers.size() / leaders.size();
   }
 
   /// Sends the requests that are due at a fixed rate, over the connections in turn.

@@ -8,7 +8,6 @@ import io.millrace.protocol.message.InitProducerIdResponse;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.ProduceRequest.PartitionProduceData;
 import io.millrace.protocol.message.ProduceRequest.TopicProduceData;
-import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.protocol.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -62,7 +61,9 @@ final class RawProducer implements Connection.Handler {
     var data = new ArrayList<PartitionProduceData>();
     int size = 0;
     for (int i = 0; i < batches; i++) {
-      ByteBuffer batch = batch(shape, identity, random);
+      // Patching needs batches of one size, which compressed ones have only with the same values.
+      SplittableRandom values = shape.isCompressed() ? new SplittableRandom(index) : random;
+      ByteBuffer batch = Batches.of(shape, identity.producerId(), identity.producerEpoch(), values);
       size = batch.remaining();
       data.add(PartitionProduceData.builder().records(new RecordData.Buffer(batch)).build());
     }
@@ -79,18 +80,6 @@ final class RawProducer implements Connection.Handler {
                     List.of(TopicProduceData.builder().name(topic).partitionData(data).build()))
                 .build());
     this.checksummed = request.duplicate();
-  }
-
-  private static ByteBuffer batch(
-      Producers shape, InitProducerIdResponse identity, SplittableRandom random) {
-    var batch =
-        new RecordBatchBuilder().producer(identity.producerId(), identity.producerEpoch(), 0);
-    byte[] value = new byte[shape.recordBytes()];
-    for (int i = 0; i < shape.recordsPerBatch(); i++) {
-      random.nextBytes(value);
-      batch.append(0, null, value);
-    }
-    return batch.build();
   }
 
   void register(Selector selector) throws IOException {
@@ -117,6 +106,9 @@ final class RawProducer implements Connection.Handler {
       request.putLong(batch + BatchLayout.MAX_TIMESTAMP, nowMs);
       request.putInt(batch + BatchLayout.BASE_SEQUENCE, sequences[next]);
       end = batch + batchBytes;
+      if (shape.hasDueTimes()) {
+        request.putLong(end - BatchLayout.DUE_TIME_FROM_END, sinceNs);
+      }
       crc.reset();
       crc.update(checksummed.limit(end).position(batch + BatchLayout.ATTRIBUTES));
       request.putInt(batch + BatchLayout.CRC, (int) crc.getValue());

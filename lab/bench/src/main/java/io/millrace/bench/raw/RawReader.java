@@ -89,18 +89,19 @@ final class RawReader implements Connection.Handler {
   @Override
   public void onResponse(ByteBuffer response) throws IOException {
     Connection.skip(response, Integer.BYTES); // throttle time
+    long nowNs = System.nanoTime();
     long records = 0;
     for (int topics = response.getInt(); topics > 0; topics--) {
       Connection.skip(response, response.getShort());
       for (int left = response.getInt(); left > 0; left--) {
-        records += readPartition(response);
+        records += readPartition(response, nowNs);
       }
     }
     tally.read(records);
     fetch();
   }
 
-  private long readPartition(ByteBuffer response) throws IOException {
+  private long readPartition(ByteBuffer response, long nowNs) throws IOException {
     int partition = response.getInt();
     short error = response.getShort();
     if (error != 0) {
@@ -126,6 +127,7 @@ final class RawReader implements Connection.Handler {
       }
       positions[partition] += response.getInt(batch + BatchLayout.RECORD_COUNT);
       batch += batchBytes;
+      tally.toReader.add(nowNs - response.getLong(batch - BatchLayout.DUE_TIME_FROM_END));
     }
     response.position(end);
     return positions[partition] - before;

@@ -1,6 +1,5 @@
 package io.millrace.bench.raw;
 
-import java.util.Arrays;
 
 /// The counts of all connections of a load.
 final class Tally {
@@ -15,18 +14,13 @@ final class Tally {
   /// The number of requests that producers may still send.
   long requestsLeft;
 
-  private long[] latenciesNs = new long[0];
-
-  /// Keeps the latencies of the first `count` requests.
-  void keepLatencies(int count) {
-    latenciesNs = new long[count];
-  }
+  // These keep nothing unless the load replaces them.
+  Latencies toAcknowledgement = new Latencies(0);
+  Latencies toReader = new Latencies(0);
 
   void acknowledged(int records, long dueNs) {
     progressNs = System.nanoTime();
-    if (requestsAcknowledged < latenciesNs.length) {
-      latenciesNs[(int) requestsAcknowledged] = progressNs - dueNs;
-    }
+    toAcknowledgement.add(progressNs - dueNs);
     requestsAcknowledged++;
     recordsAcknowledged += records;
   }
@@ -36,12 +30,5 @@ final class Tally {
       progressNs = System.nanoTime();
       recordsRead += records;
     }
-  }
-
-  long[] sortedLatenciesNs() {
-    long[] sorted =
-        Arrays.copyOf(latenciesNs, (int) Math.min(requestsAcknowledged, latenciesNs.length));
-    Arrays.sort(sorted);
-    return sorted;
   }
 }

@@ -31,6 +31,13 @@ final class ProcessUsageTest {
   }
 
   @Test
+  void writtenBytesAreThoseForTheDisk() {
+    List<String> io = List.of("wchar: 99999", "cancelled_write_bytes: 0", "write_bytes: 8192");
+
+    assertThat(ProcessUsage.writtenBytes(io)).isEqualTo(8192);
+  }
+
+  @Test
   void ownProcessHasUsedSomething() throws Exception {
     ProcessUsage usage = ProcessUsage.of(ProcessHandle.current());
 

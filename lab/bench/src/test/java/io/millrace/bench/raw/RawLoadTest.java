@@ -1,15 +1,18 @@
 package io.millrace.bench.raw;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.millrace.bench.load.Clients;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.Compression;
 import io.millrace.test.TestBroker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -17,6 +20,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(300)
 final class RawLoadTest {
@@ -44,7 +49,8 @@ final class RawLoadTest {
     assertThat(result.requests()).isEqualTo(100);
     assertThat(result.recordsAcknowledged()).isEqualTo(800);
     assertThat(result.recordsRead()).isEqualTo(1600);
-    assertThat(result.latency()).isEmpty();
+    assertThat(result.toAcknowledgement().count()).isZero();
+    assertThat(result.toReader().count()).isZero();
     Map<String, Object> settings =
         Map.of(
             "bootstrap.servers",
@@ -80,11 +86,41 @@ final class RawLoadTest {
     try (var load = new RawLoad(BROKER.bootstrap(), "backlog")) {
       // Each partition gets more than one fetch returns.
       load.addProducers(new Producers(2, 1, 64, 1000, 5000));
-      assertThat(load.run(LIMIT, 50).latency().orElseThrow().p50Ms()).isPositive();
+      assertThat(load.run(LIMIT, 50).toAcknowledgement().count()).isEqualTo(50);
     }
     try (var load = new RawLoad(BROKER.bootstrap(), "backlog")) {
       load.addReadersFromStart(2);
       assertThat(load.run(LIMIT).recordsRead()).isEqualTo(2 * 50 * 64);
+    }
+  }
+
+  @Test
+  void everyBatchTellsEveryReaderWhenItWasDue() throws Exception {
+    Clients.createTopic(BROKER.bootstrap(), "followed", 4);
+    try (var load = new RawLoad(BROKER.bootstrap(), "followed")) {
+      load.addProducers(new Producers(2, 3, 2, 100, 5000));
+      load.addReadersFromEnd(2);
+      RawLoad.Result result = load.run(LIMIT, 20);
+
+      assertThat(result.toReader().count()).isEqualTo(20 * 3 * 2);
+      for (Percentile percentile : Percentile.values()) {
+        assertThat(result.toReader().milliseconds(percentile))
+            .isBetween(0.0, result.seconds() * 1000);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LZ4, 180", "ZSTD, 300"})
+  void compressedBatchesStayValidWhenPatched(Compression compression, int records) throws Exception {
+    var producers = new Producers(2, 3, records, 300, 0, compression);
+    assertThat(Batches.of(producers, 1, (short) 0, new SplittableRandom(0)).remaining())
+        .isBetween(15_000, 18_000);
+    Clients.createTopic(BROKER.bootstrap(), compression.name(), 4);
+    try (var load = new RawLoad(BROKER.bootstrap(), compression.name())) {
+      load.addProducers(producers);
+      load.addReadersFromEnd(1);
+      assertThat(load.run(LIMIT, 6).recordsRead()).isEqualTo(6 * 3 * records);
     }
   }
 
