@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.cloud.SlowFsync;
 import io.millrace.bench.peer.Repository;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -181,6 +182,9 @@ final class CompareCommand implements Callable<Integer> {
       description = "Writes the records/s of the shapes as an SVG bar chart.")
   private @Nullable Path chart;
 
+@Option(names = "--cloud", description = "Imitates a network volume: " + SlowFsync.EFFECT + ". Needs cc.")
+private boolean cloud;
+
   @Option(
       names = "--work",
       description = "Folder for the brokers' data. Default: lab/bench/target/run.")
@@ -200,6 +204,7 @@ final class CompareCommand implements Callable<Integer> {
   private @Nullable Path after;
 
   private final Repository repository = Repository.find();
+private Map<String, String> environment = Map.of();
 
   @Override
   public Integer call() throws Exception {
@@ -229,8 +234,14 @@ final class CompareCommand implements Callable<Integer> {
     }
     String stamp = Instant.now().toString().replaceAll("[:.]", "-");
     Path target = repository.root().resolve("lab/bench/target");
-    Path folder = target.resolve("results");
+    Path folder = target.resolve(cloud ? "results/cloud" : "results");
     Path runs = work.toString().isEmpty() ? target.resolve("run") : work.toAbsolutePath();
+if (cloud) {
+try { environment = SlowFsync.build("cc", runs); } catch (IOException e) {
+System.err.println("--cloud: " + e.getMessage());
+return 2;
+}
+}
     var results = new Results(folder.resolve(stamp + ".jsonl"));
     Map<PartName, Job> parts = jobs();
     if (parts.containsKey(PartName.START) || parts.containsKey(PartName.PARTITIONS)) {
@@ -284,7 +295,7 @@ final class CompareCommand implements Callable<Integer> {
 
   private Job alone(Part part) {
     return (kind, folder, recorder) -> {
-      try (var broker = kind.create(checkoutOf(kind), folder, Map.of())) {
+      try (var broker = kind.create(checkoutOf(kind), folder, Map.of(), environment)) {
         part.run(broker, recorder);
       }
     };
@@ -300,7 +311,7 @@ final class CompareCommand implements Callable<Integer> {
 
   private Job clustered(ClusterPart part) {
     return (kind, folder, recorder) -> {
-      try (var cluster = kind.createCluster(checkoutOf(kind), folder, part.settings())) {
+      try (var cluster = kind.createCluster(checkoutOf(kind), folder, part.settings(), environment)) {
         part.run(cluster, recorder);
       }
     };
@@ -425,7 +436,7 @@ final class CompareCommand implements Callable<Integer> {
         """
         .formatted(
             repository.kafkaVersion(),
-            load,
+cloud ? load + "; " + SlowFsync.EFFECT : load,
             rounds,
             Runtime.getRuntime().availableProcessors(),
             cpu,
@@ -437,23 +448,9 @@ final class CompareCommand implements Callable<Integer> {
     if (!Files.exists(folder)) {
       return;
     }
-    Files.walkFileTree(
-        folder,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException e)
-              throws IOException {
-            Files.delete(visited);
-            return FileVisitResult.CONTINUE;
-          }
-        });
+try (Stream<Path> paths = Files.walk(folder)) {
+for (Path path : paths.toList().reversed()) { Files.delete(path); }
+}
   }
 
   static final class BrokerKindConverter implements picocli.CommandLine.ITypeConverter<BrokerKind> {
