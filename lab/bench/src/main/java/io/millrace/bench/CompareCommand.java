@@ -53,7 +53,7 @@ final class CompareCommand implements Callable<Integer> {
     FAILOVER_TUNED,
     CONTROLLER,
     REPLICATION,
-    CLUSTER_PARTITIONS,
+    CLUSTER_PARTITIONS, MOVES,
     /// Stands for all parts after it, each of which runs the [Shape] of its name.
     SHAPES,
     SMALL_BATCHES,
@@ -140,7 +140,7 @@ final class CompareCommand implements Callable<Integer> {
       description =
           "Measured time per round of latency, commits and transactions, after half of it as"
               + " warm-up. Each workload lasts about half as long. Also the measured time of"
-              + " steady and pipeline. Default: ${DEFAULT-VALUE}.")
+              + " steady, pipeline and each half of moves. Default: ${DEFAULT-VALUE}.")
   private int latencySeconds = 30;
 
   @Option(
@@ -164,6 +164,9 @@ final class CompareCommand implements Callable<Integer> {
       names = "--cluster-partitions",
       description = "Partitions with three replicas each. Default: ${DEFAULT-VALUE}.")
   private int clusterPartitions = 2000;
+
+@Option(names = "--move-rate", description = "Throttle of moves in MB/s per node, 0 for none. Default: ${DEFAULT-VALUE}.")
+private int moveRate = 50;
 
   @Option(
       names = "--warm-seconds",
@@ -225,8 +228,8 @@ private Map<String, String> environment = Map.of();
           warmSeconds, shapeSeconds);
       return 2;
     }
-    if (latencySeconds < 1) {
-      System.err.printf("--latency-seconds is %d. It must be at least 1.%n", latencySeconds);
+    if (latencySeconds < 1 || moveRate < 0) {
+System.err.printf("--latency-seconds is %d and --move-rate %d. They must be at least 1 and 0.%n", latencySeconds, moveRate);
       return 2;
     }
     if (before != null) {
@@ -344,6 +347,7 @@ return 2;
       case CONTROLLER -> clustered(new ControllerPart(metadataPartitions, kills));
       case REPLICATION -> clustered(new ReplicationPart(repository, size, idle));
       case CLUSTER_PARTITIONS -> clustered(new ClusterPartitionsPart(clusterPartitions));
+case MOVES -> clustered(new MovesPart(Duration.ofSeconds(warmSeconds), measured, moveRate * 1_000_000L));
       case SMALL_BATCHES,
           WIDE,
           SINGLE,
@@ -423,7 +427,7 @@ return 2;
             .map(line -> line.replaceFirst(".*: ", ""))
             .orElse("unknown CPU");
     String load =
-        only.stream().allMatch(PartName::isShape)
+        only.stream().allMatch(name -> name.isShape() || name == PartName.MOVES)
             ? "each shape for %d s (%d s for latency) after a warm-up of %d s"
                 .formatted(shapeSeconds, latencySeconds, warmSeconds)
             : "records of 1 KB, batches of 64 KB, " + size + " GB";

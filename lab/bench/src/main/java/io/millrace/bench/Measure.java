@@ -98,6 +98,12 @@ public enum Measure {
   ROLLING("Rolling restart under load", "ms", 0, ""),
   ROLLING_FAILED("Rolling restart: acknowledgements that failed", "records", 0, "0"),
   ROLLING_LATENCY("Rolling restart: longest wait for an acknowledgement", "ms", 0, ""),
+MOVES_QUIET_RECORDS("pipeline on three nodes, quiet: throughput", "records/s", 0, ""),
+MOVES_QUIET_P99("pipeline on three nodes, quiet: end-to-end latency, p99", "ms", 2, ""),
+MOVES_RECORDS("While replicas move: throughput", "records/s", 0, ""),
+MOVES_P99("While replicas move: end-to-end latency, p99", "ms", 2, ""),
+MOVES_RATIO("While replicas move: p99 ÷ quiet p99", "times", 2, ""),
+MOVES_COMPLETED("While replicas move: completed", "moves", 0, ""),
   // Shape finds these by their names.
   SMALL_BATCHES_RECORDS("small-batches: throughput", "records/s", 0, ""),
   SMALL_BATCHES_CPU("small-batches: broker CPU per record", "µs", 2, ""),
