@@ -1,126 +1,80 @@
 package io.millrace.bench;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import io.millrace.bench.svg.BarChart;
+import java.nio.file.Files;
+import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
+import java.nio.file.Path;
+import io.millrace.bench.raw.Percentile;
+/// The bar charts of the medians of each [Shape] and broker.
+enum Chart {
+THROUGHPUT, LATENCY;
 
-/// The median throughput of each [Shape] and broker as an SVG bar chart.
-///
-/// Each shape has a scale of its own, because their throughputs differ by orders of magnitude. The
-/// chart has an opaque background, so that it is readable on light and dark pages.
-final class Chart {
-  private static final int WIDTH = 720;
-  private static final int MARGIN = 16;
-  private static final int BAR_LEFT = 200;
-  private static final int LONGEST_BAR = 410;
-  private static final int ROW = 18;
-  private static final int BAR_HEIGHT = 14;
-  private static final int BASELINE = 12;
-  private static final int GAP = 10;
-  private static final String TITLE = "Records per second, by shape of traffic";
+/// Whether the results have anything that this chart shows.
+boolean hasData(Results results) { return !legend(results, measures()).isEmpty(); }
 
-  private final Results results;
-  private final StringBuilder body = new StringBuilder();
-  private int top = MARGIN;
+void write(Results results, Path file) throws IOException {
+Files.createDirectories(file.toAbsolutePath().getParent());
+Files.writeString(file, of(results));
+}
 
-  private Chart(Results results) {
-    this.results = results;
-  }
+String of(Results results) {
+List<BarChart.Series> legend = legend(results, measures());
+return switch (this) {
+case THROUGHPUT -> drawThroughput(results, legend);
+case LATENCY -> drawLatency(results, legend);
+};
+}
 
-  /// Whether the results have a throughput of any shape.
-  static boolean hasData(Results results) {
-    return !brokers(results, List.of(Shape.values())).isEmpty();
-  }
+private List<Measure> measures() {
+return switch (this) {
+case THROUGHPUT -> Arrays.stream(Shape.values()).map(Shape::throughput).toList();
+case LATENCY -> Arrays.stream(Shape.values()).flatMap(shape -> latencies(shape).stream()).toList();
+};
+}
 
-  static void write(Results results, Path file) throws IOException {
-    Files.createDirectories(file.toAbsolutePath().getParent());
-    Files.writeString(file, of(results));
-  }
+private static List<Measure> latencies(Shape shape) {
+return shape.isForLatency() ? Arrays.stream(Percentile.values()).map(shape::latency).toList() : List.of();
+}
 
-  static String of(Results results) {
-    return new Chart(results).draw();
-  }
+private static String drawThroughput(Results results, List<BarChart.Series> legend) {
+var chart = new BarChart("Records per second, by shape of traffic", "Longer is better. Each shape has its own scale.", legend);
+for (Shape shape : Shape.values()) {
+chart.addGroup(shape.id() + (shape.hasRate() ? " (fixed rate)" : ""), bars(results, shape.throughput()));
+}
+return chart.toSvg();
+}
 
-  private String draw() {
-    add("<text x=\"%d\" y=\"%d\" font-weight=\"bold\">%s</text>", MARGIN, top + BASELINE, TITLE);
-    top += ROW;
-    text(MARGIN, "Longer is better. Each shape has its own scale.");
-    top += ROW + GAP;
-    for (BrokerKind broker : brokers(results, List.of(Shape.values()))) {
-      bar(BAR_LEFT, BAR_HEIGHT, broker, name(broker));
-    }
-    for (Shape shape : Shape.values()) {
-      drawShape(shape);
-    }
-    int height = top + MARGIN;
-    return String.format(
-        Locale.ROOT,
-        """
-        <svg xmlns="http://www.w3.org/2000/svg" role="img" width="%1$d" height="%2$d" \
-        viewBox="0 0 %1$d %2$d" font-family="sans-serif" font-size="13" fill="#1f2328">
-        <title>%3$s</title>
-        <rect width="%1$d" height="%2$d" rx="6" fill="#ffffff"/>
-        %4$s</svg>
-        """,
-        WIDTH,
-        height,
-        TITLE,
-        body);
-  }
+private static String drawLatency(Results results, List<BarChart.Series> legend) {
+var chart = new BarChart("Latency in milliseconds, from the scheduled send time", "Shorter is better. Each percentile has its own scale.", legend);
+for (Shape shape : Shape.values()) {
+if (legend(results, latencies(shape)).isEmpty()) { continue; }
+String end = shape.isEndToEnd() ? "read" : "acknowledged";
+long megabytes = shape.producers().bytesPerSecond() / 1_000_000;
+chart.addHeading(shape.id() + ": " + megabytes + " MB/s, until a record is " + end);
+for (Percentile percentile : Percentile.values()) {
+chart.addGroup(percentile.label(), bars(results, shape.latency(percentile)));
+}
+}
+return chart.toSvg();
+}
 
-  private void drawShape(Shape shape) {
-    List<BrokerKind> brokers = brokers(results, List.of(shape));
-    if (brokers.isEmpty()) {
-      return;
-    }
-    top += GAP;
-    text(MARGIN, shape.id() + (shape.hasRate() ? " (fixed rate)" : ""));
-    double most = brokers.stream().mapToDouble(each -> throughput(each, shape)).max().orElseThrow();
-    for (BrokerKind broker : brokers) {
-      double value = throughput(broker, shape);
-      int width = (int) Math.max(1, Math.round(LONGEST_BAR * value / most));
-      bar(BAR_LEFT, width, broker, shape.throughput().format(value));
-    }
-  }
+private static List<BarChart.Bar> bars(Results results, Measure measure) {
+var bars = new ArrayList<BarChart.Bar>();
+for (BrokerKind broker : BrokerKind.values()) {
+results.median(broker, measure).ifPresent(value -> bars.add(new BarChart.Bar(series(broker), value, measure.format(value))));
+}
+return bars;
+}
 
-  private double throughput(BrokerKind broker, Shape shape) {
-    return results.median(broker, shape.throughput()).orElseThrow();
-  }
+/// The brokers that have any of these measures.
+private static List<BarChart.Series> legend(Results results, List<Measure> measures) {
+return Arrays.stream(BrokerKind.values()).filter(broker -> measures.stream().anyMatch(each -> results.median(broker, each).isPresent())).map(Chart::series).toList();
+}
 
-  /// Draws a bar with a label to its right, and moves to the next row.
-  private void bar(int left, int width, BrokerKind broker, String label) {
-    add(
-        "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\" fill=\"%s\"><title>%s</title></rect>",
-        left, top, width, BAR_HEIGHT, color(broker), name(broker));
-    text(left + width + GAP / 2, label);
-    top += ROW;
-  }
-
-  private void text(int left, String text) {
-    add("<text x=\"%d\" y=\"%d\">%s</text>", left, top + BASELINE, text);
-  }
-
-  @SuppressWarnings("AnnotateFormatMethod") // Error Prone's annotations are not a dependency
-  private void add(String format, Object... arguments) {
-    body.append(String.format(Locale.ROOT, format, arguments)).append('\n');
-  }
-
-  /// The brokers that have a throughput for any of these shapes.
-  private static List<BrokerKind> brokers(Results results, List<Shape> shapes) {
-    return Arrays.stream(BrokerKind.values())
-        .filter(
-            broker ->
-                shapes.stream()
-                    .anyMatch(shape -> results.median(broker, shape.throughput()).isPresent()))
-        .toList();
-  }
-
-  private static String name(BrokerKind broker) {
-    return broker.title().replace("`", "");
-  }
+private static BarChart.Series series(BrokerKind broker) { return new BarChart.Series(broker.title().replace("`", ""), color(broker)); }
 
   /// The colors of Okabe and Ito, which color-blind readers can tell apart.
   private static String color(BrokerKind broker) {

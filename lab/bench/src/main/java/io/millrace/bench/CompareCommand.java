@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import java.util.Optional;
 import io.millrace.bench.cloud.SlowFsync;
 import io.millrace.bench.peer.Repository;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Measures Millrace and Apache Kafka side by side: in every round each broker runs every part on a
@@ -179,11 +181,7 @@ private int moveRate = 50;
           "Measured time of each shape but steady and pipeline. Default: ${DEFAULT-VALUE}.")
   private int shapeSeconds = 8;
 
-  @Option(
-      names = "--chart",
-      paramLabel = "FILE",
-      description = "Writes the records/s of the shapes as an SVG bar chart.")
-  private @Nullable Path chart;
+@Mixin private ChartOptions charts = new ChartOptions();
 
 @Option(names = "--cloud", description = "Imitates a network volume: " + SlowFsync.EFFECT + ". Needs cc.")
 private boolean cloud;
@@ -218,8 +216,8 @@ private Map<String, String> environment = Map.of();
       }
     }
     only = only.stream().flatMap(name -> name.members().stream()).toList();
-    if (chart != null && only.stream().noneMatch(PartName::isShape)) {
-      System.err.println("--chart draws the shapes, and none is selected. Add --only shapes.");
+Optional<String> problem = charts.problemWith(only.stream().filter(PartName::isShape).map(name -> Shape.valueOf(name.name())).toList());
+if (problem.isPresent()) { System.err.println(problem.get());
       return 2;
     }
     if (warmSeconds < 0 || shapeSeconds < 1) {
@@ -268,10 +266,11 @@ return 2;
             + table
             + "\nEvery sample: "
             + folder.resolve(stamp + ".jsonl"));
-    if (chart != null && Chart.hasData(results)) {
-      Chart.write(results, chart);
-      System.out.println("Chart: " + chart);
-    }
+for (var chart : charts.files().entrySet()) {
+if (chart.getKey().hasData(results)) {
+chart.getKey().write(results, chart.getValue());
+System.out.println("Chart: " + chart.getValue());
+}}
     return complete ? 0 : 1;
   }
 

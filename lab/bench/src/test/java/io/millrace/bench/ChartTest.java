@@ -18,20 +18,20 @@ final class ChartTest {
     Path samples = folder.resolve("samples.jsonl");
     var results = new Results(samples);
     results.add(new Sample(1, BrokerKind.KAFKA, Measure.PRODUCE_CPU, 12));
-    assertThat(Chart.hasData(results)).isFalse();
+    assertThat(Chart.THROUGHPUT.hasData(results)).isFalse();
     results.add(new Sample(1, BrokerKind.KAFKA, Measure.WIDE_RECORDS, 400_000));
     results.add(new Sample(2, BrokerKind.KAFKA, Measure.WIDE_RECORDS, 600_000));
     results.add(new Sample(1, BrokerKind.MILLRACE_FSYNC, Measure.WIDE_RECORDS, 1_000_000));
     results.add(new Sample(1, BrokerKind.KAFKA, Measure.STEADY_RECORDS, 5000));
     Path chart = folder.resolve("chart.svg");
 
-    Chart.write(Results.read(List.of(samples)), chart);
+    Chart.THROUGHPUT.write(Results.read(List.of(samples)), chart);
 
     var svg = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(chart.toFile());
     assertThat(svg.getElementsByTagName("title").item(0).getTextContent())
         .startsWith("Records per second");
     assertThat(Files.readString(chart))
-        .isEqualTo(Chart.of(results))
+        .isEqualTo(Chart.THROUGHPUT.of(results))
         .containsSubsequence(
             ">wide<",
             "width=\"410\"",
@@ -45,6 +45,19 @@ final class ChartTest {
             ">5,000<")
         .doesNotContain("bulk", "replicated");
   }
+
+@Test
+void drawsThePercentilesThatWereMeasured(@TempDir Path folder) throws Exception {
+var results = new Results(folder.resolve("samples.jsonl"));
+results.add(new Sample(1, BrokerKind.KAFKA_FLUSH, Measure.FAN_OUT_P50, 1));
+assertThat(Chart.LATENCY.hasData(results)).isFalse();
+results.add(new Sample(1, BrokerKind.KAFKA, Measure.PIPELINE_P999, 8));
+results.add(new Sample(1, BrokerKind.MILLRACE_FSYNC, Measure.PIPELINE_P999, 4));
+
+assertThat(Chart.LATENCY.of(results))
+.containsSubsequence(">pipeline: 20 MB/s", ">p99.9<", "width=\"205\"", ">4.00<", "width=\"410\"", ">8.00<")
+.doesNotContain("steady", "p50", "flush");
+}
 
   @Test
   void refusesALineThatIsNoSample(@TempDir Path folder) throws Exception {

@@ -30,6 +30,9 @@ public record Producers(
         Compression.NONE);
   }
 
+/// The bytes of values per second. Only if [#hasRate].
+public long bytesPerSecond() { return (long) requestsPerSecond * partitionsPerRequest * recordsPerBatch * recordBytes; }
+
   boolean isCompressed() {
     return compression != Compression.NONE;
   }
