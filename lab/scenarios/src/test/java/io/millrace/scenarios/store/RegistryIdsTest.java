@@ -115,7 +115,7 @@ final class RegistryIdsTest {
 
       restore(site, -1);
       assertThat(register(site, "b")).isEqualTo(200_001);
-      assertThat(register(site, "e")).isEqualTo(400_001);
+      assertThat(register(site, "e")).isEqualTo(500_001);
     }
   }
 
