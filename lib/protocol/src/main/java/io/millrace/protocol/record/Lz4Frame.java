@@ -37,6 +37,8 @@ final class Lz4Frame implements CompressedInput {
   private static final int WRITTEN_BLOCK_CODE = 4;
   private static final int WRITTEN_BLOCK_BYTES = 64 << 10;
 
+  private static final byte[] ZEROS = new byte[ScratchMemory.BYTES];
+
   private final ByteBuffer input;
   private final LZ4SafeDecompressor decompressor = LZ4Factory.fastestInstance().safeDecompressor();
   private final XXHash32 hash = XXHashFactory.fastestInstance().hash32();
@@ -45,7 +47,7 @@ final class Lz4Frame implements CompressedInput {
   private boolean begun;
   private boolean ended;
 
-  /// The buffer for decompressed blocks. It is never shared between streams, because a malformed
+  /// The buffer for decompressed blocks. It holds nothing of another stream, because a malformed
   /// block may reveal earlier content (CVE-2025-66566).
   private ByteBuffer decompressed = ByteBuffer.allocate(0);
 
@@ -135,7 +137,9 @@ final class Lz4Frame implements CompressedInput {
   private void decompress(int start, int size) throws CorruptStreamException {
     int room = (int) Math.min(maxBlockBytes, (size + 1L) * MAX_RATIO);
     if (decompressed.capacity() < room) {
-      decompressed = ByteBuffer.allocate(room);
+      close();
+      decompressed =
+          room == ScratchMemory.BYTES ? ScratchMemory.take().put(ZEROS) : ByteBuffer.allocate(room);
     }
     decompressed.clear();
     try {
@@ -143,6 +147,15 @@ final class Lz4Frame implements CompressedInput {
       block = decompressed.limit(count);
     } catch (LZ4Exception e) {
       throw new CorruptStreamException("a malformed block");
+    }
+  }
+
+  @Override
+  public void close() {
+    if (decompressed.isDirect()) {
+      ScratchMemory.giveBack(decompressed);
+      decompressed = ByteBuffer.allocate(0);
+      block = decompressed;
     }
   }
 

@@ -8,12 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks all records of a batch completely, and keeps none of their content.
 ///
-/// Keys, values and headers are skipped as they are decompressed. So a record needs a window of at
-/// most [#MAX_WINDOW_BYTES], whatever its size. Use a [RecordCursor] to read the content. It
-/// accepts and rejects the same batches.
+/// Keys, values and headers are skipped as they are decompressed. So a record needs a window of
+/// [ScratchMemory#BYTES], whatever its size. Use a [RecordCursor] to read the content. It accepts
+/// and rejects the same batches.
 public final class RecordScanner implements AutoCloseable {
-  private static final int MIN_WINDOW_BYTES = 4 << 10;
-  private static final int MAX_WINDOW_BYTES = 64 << 10;
+
   private static final int MAX_VARINT_BYTES = 5;
   private static final int MAX_VARLONG_BYTES = 10;
 
@@ -51,6 +50,7 @@ public final class RecordScanner implements AutoCloseable {
   private long timestampDelta;
   private int offsetDelta;
   private boolean hasKey;
+  private boolean isClosed;
   private boolean hashesKeys;
   private long keyHash;
   private long deliverAtMs;
@@ -76,10 +76,10 @@ public final class RecordScanner implements AutoCloseable {
     if (compression == Compression.NONE || !stored.hasRemaining()) {
       return new RecordScanner(batch, stored, null, Integer.MAX_VALUE);
     }
-    int windowBytes = Math.clamp(8L * stored.remaining(), MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
+
     return new RecordScanner(
         batch,
-        ByteBuffer.allocate(windowBytes).limit(0),
+        ScratchMemory.take().limit(0),
         compression.decompressor(stored, limit),
         limit.maxRecordBytes());
   }
@@ -371,8 +371,10 @@ public final class RecordScanner implements AutoCloseable {
   /// Frees the memory of the codec.
   @Override
   public void close() {
-    if (source != null) {
+    if (source != null && !isClosed) {
+      isClosed = true;
       source.close();
+      ScratchMemory.giveBack(data);
     }
   }
 }

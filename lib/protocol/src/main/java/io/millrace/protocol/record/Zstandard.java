@@ -6,13 +6,24 @@ import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
 import io.millrace.protocol.record.CompressedInput.CorruptStreamException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 
 /// A sequence of Zstandard frames.
 ///
 /// The library rejects windows above 128 MiB, the maximum that its highest level uses. It only uses
 /// as much of a window as there is output.
 final class Zstandard implements CompressedInput {
-  private final ZstdDecompressCtx codec = new ZstdDecompressCtx();
+  /// Creating a context asks the processor for its features, which traps in a virtual machine.
+  private static final Queue<ZstdDecompressCtx> SPARE = new ArrayBlockingQueue<>(16);
+
+  /// A context keeps the memory that it has used, so one that had more output is not kept.
+  private static final int MAX_KEPT_BYTES = 1 << 20;
+
+  private final ZstdDecompressCtx codec =
+      Objects.requireNonNullElseGet(SPARE.poll(), ZstdDecompressCtx::new);
+  private long producedBytes;
 
   /// The input that has not been passed to the codec yet.
   private final ByteBuffer input;
@@ -68,7 +79,7 @@ final class Zstandard implements CompressedInput {
     } catch (ZstdException e) {
       throw new CorruptStreamException(String.valueOf(e.getMessage()));
     }
-    output.flip();
+    producedBytes += output.flip().remaining();
     if (inputEnded && !output.hasRemaining() && !frameEnded) {
       throw new CorruptStreamException("it ends too early");
     }
@@ -81,7 +92,10 @@ final class Zstandard implements CompressedInput {
       return;
     }
     isClosed = true;
-    codec.close();
+    codec.reset();
+    if (producedBytes > MAX_KEPT_BYTES || !SPARE.offer(codec)) {
+      codec.close();
+    }
     ScratchMemory.giveBack(output);
     if (ownsChunk) {
       ScratchMemory.giveBack(chunk);
