@@ -2,6 +2,7 @@ package io.millrace.simulator;
 
 import io.millrace.host.Disk;
 import io.millrace.host.Net;
+import io.millrace.host.Poller;
 import io.millrace.simulator.Network.Link;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,12 +12,15 @@ import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a connection: the bytes that have arrived, and the link to the other end.
-final class SimulatedConnection implements Net.Connection {
+final class SimulatedConnection implements Net.Connection, Poller.Source {
   /// A writer blocks if more bytes than this are in flight or unread in one direction.
   private static final int WINDOW = 128 * 1024;
 
@@ -50,6 +54,10 @@ final class SimulatedConnection implements Net.Connection {
   /// The latest arrival of anything sent from this end, so that nothing overtakes it.
   private long lastArrivalNanos;
 
+  /// Null while reads and writes wait.
+  private @Nullable SimulatedPoller poller;
+
+  private final List<ByteBuffer> unsent = new ArrayList<>();
   private boolean endArrived;
   private boolean resetArrived;
   private boolean closed;
@@ -88,6 +96,9 @@ final class SimulatedConnection implements Net.Connection {
       }
       if (endArrived) {
         return -1;
+      }
+      if (poller != null) {
+        return 0;
       }
       await(readers);
     }
@@ -153,7 +164,12 @@ final class SimulatedConnection implements Net.Connection {
         throw new IOException("Broken pipe");
       }
       int room = WINDOW - to.unread - to.unacknowledged - to.inFlight;
-      if (room >= Math.min(source.remaining(), WORTHWHILE)) {
+      boolean hasRoom = room >= Math.min(source.remaining(), WORTHWHILE);
+      if (poller != null && (hasUnsent() || !hasRoom)) {
+        unsent.add(ByteBuffer.allocate(source.remaining()).put(source).flip());
+        return;
+      }
+      if (hasRoom) {
         int size = Math.min(Math.min(room, source.remaining()), chunkLimit());
         ByteBuffer chunk = ByteBuffer.allocate(size);
         chunk.put(0, source, source.position(), size);
@@ -187,6 +203,48 @@ final class SimulatedConnection implements Net.Connection {
     }
   }
 
+  /// As with the JDK, a connection that was closed at this end is not reported.
+  boolean isReadable() {
+    return !closed && (!received.isEmpty() || endArrived || resetArrived);
+  }
+
+  private void wakeReaders() {
+    readers.wakeAll();
+    if (poller != null && isReadable()) {
+      poller.wake();
+    }
+  }
+
+  @Override
+  public Optional<Poller.Source> pollable() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public Poller newPoller() {
+    return new SimulatedPoller(net);
+  }
+
+  @Override
+  public Poller.Watch watch(Poller poller, Runnable onReadable) throws IOException {
+    checkOpen();
+    this.poller = (SimulatedPoller) poller;
+    return this.poller.watch(this, onReadable);
+  }
+
+  @Override
+  public boolean hasUnsent() {
+    return !unsent.isEmpty();
+  }
+
+  @Override
+  public void resumeBlocking() throws IOException {
+    poller = null;
+    while (!unsent.isEmpty()) {
+      write(unsent.removeFirst());
+    }
+  }
+
   @Override
   public void close() {
     if (!closed && !resetArrived && received.isEmpty()) {
@@ -214,7 +272,7 @@ final class SimulatedConnection implements Net.Connection {
     unread = 0;
     net.connectionClosed(this);
     network.trace("close", name, 0);
-    readers.wakeAll();
+    wakeReaders();
     writers.wakeAll();
   }
 
@@ -243,13 +301,13 @@ final class SimulatedConnection implements Net.Connection {
     }
     unread += chunk.remaining();
     received.add(chunk);
-    readers.wakeAll();
+    wakeReaders();
   }
 
   private void endArrives() {
     network.trace("end", name, 0);
     endArrived = true;
-    readers.wakeAll();
+    wakeReaders();
   }
 
   private void resetArrives() {
@@ -258,7 +316,7 @@ final class SimulatedConnection implements Net.Connection {
     }
     network.trace("reset", name, 0);
     resetArrived = true;
-    readers.wakeAll();
+    wakeReaders();
     writers.wakeAll();
   }
 

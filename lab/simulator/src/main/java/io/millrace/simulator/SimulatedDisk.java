@@ -147,10 +147,10 @@ public final class SimulatedDisk implements Disk {
     mayYield();
     takeDescriptor(path);
     Inode found = find(path);
-    if (found != null && mode != OpenMode.EXISTING && mode != OpenMode.CREATE_IF_MISSING) {
+    if (found != null && mode.creates() && mode != OpenMode.CREATE_IF_MISSING) {
       throw new FileAlreadyExistsException(path.toString());
     }
-    FileInode file = found == null && mode != OpenMode.EXISTING ? create(path) : file(path, found);
+    FileInode file = found == null && mode.creates() ? create(path) : file(path, found);
     trace("open", path, 0);
     return new SimulatedFile(this, file, path.toString(), false, generation);
   }

@@ -86,6 +86,25 @@ public final class SimulatedNet implements Net {
     return handshake.result();
   }
 
+  /// Waits for a wake-up or a deadline. Other tasks run meanwhile, even if it has passed.
+  void await(Waiters waiters, Deadline deadline) throws ClosedByInterruptException {
+    Timer timer =
+        deadline.isNever()
+            ? null
+            : scheduler.schedule(
+                node, deadline.remainingNanos(node.clock().nanos()), "poll", waiters::wakeAll);
+    try {
+      waiters.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ClosedByInterruptException();
+    } finally {
+      if (timer != null) {
+        scheduler.cancel(timer);
+      }
+    }
+  }
+
   private SimulatedNet resolve(String name) throws UnknownHostException {
     SimulatedNet found = OWN_NAMES.contains(name) ? this : network.find(name);
     if (found == null) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
 import io.millrace.host.Net;
+import io.millrace.host.Poller;
 import io.millrace.host.Tasks;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,6 +18,9 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
@@ -94,6 +98,58 @@ abstract class NetContract extends DiskContract {
           }
           writer.join();
           assertThat(target.flip()).isEqualTo(ByteBuffer.wrap(bytes));
+        });
+  }
+
+  @Test
+  void aPollerReportsBytesAndTheEnd() throws Exception {
+    connected(
+        ends -> {
+          Poller.Source source = ends[1].pollable().orElseThrow();
+          try (Poller poller = source.newPoller()) {
+            List<String> events = new ArrayList<>();
+            source.watch(poller, () -> events.add("ended watch")).end();
+            source.resumeBlocking();
+            source.watch(poller, () -> events.add("readable"));
+            assertThat(ends[1].read(ByteBuffer.allocate(1))).isZero();
+            poller.wake();
+            poller.poll(Deadline.NEVER);
+            assertThat(events).isEmpty();
+            ends[0].write(utf8("x"));
+            ends[0].close();
+            for (int expected : new int[] {1, -1}) {
+              while (events.isEmpty()) {
+                poller.poll(Deadline.NEVER);
+              }
+              assertThat(events).containsExactly("readable");
+              assertThat(ends[1].read(ByteBuffer.allocate(1))).isEqualTo(expected);
+              events.clear();
+            }
+          }
+        });
+  }
+
+  @Test
+  void aWatchedConnectionKeepsWhatItCannotSend() throws Exception {
+    connected(
+        ends -> {
+          byte[] bytes = new byte[30_000_000];
+          new SplittableRandom(1).nextBytes(bytes);
+          Poller.Source source = ends[0].pollable().orElseThrow();
+          try (Poller poller = source.newPoller()) {
+            Poller.Watch watch = source.watch(poller, () -> {});
+            ends[0].write(ByteBuffer.wrap(bytes, 0, bytes.length - 5));
+            ends[0].write(ByteBuffer.wrap(bytes, bytes.length - 5, 5));
+            assertThat(source.hasUnsent()).isTrue();
+            watch.end();
+            Tasks.Task writer = host().tasks().start("writer", source::resumeBlocking);
+            ByteBuffer target = ByteBuffer.allocate(bytes.length);
+            while (target.hasRemaining()) {
+              assertThat(ends[1].read(target)).isPositive();
+            }
+            writer.join();
+            assertThat(target.flip()).isEqualTo(ByteBuffer.wrap(bytes));
+          }
         });
   }
 

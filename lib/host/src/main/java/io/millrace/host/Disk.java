@@ -82,7 +82,16 @@ public interface Disk {
     /// Like [#CREATE_NEW], bypassing the page cache where the file system supports it. The
     /// position, length and memory address of every write must be multiples of
     /// [#DIRECT_BLOCK_BYTES].
-    CREATE_DIRECT
+    CREATE_DIRECT,
+
+    /// Like [#EXISTING], for writes as with [#CREATE_DIRECT]. Other handles of the file see them.
+    /// Without direct IO in the file system, opening or writing fails.
+    EXISTING_DIRECT;
+
+    /// Whether a missing file is created.
+    public boolean creates() {
+      return this != EXISTING && this != EXISTING_DIRECT;
+    }
   }
 
   /// An open file. Positions are byte positions from the start. Safe for use by several tasks at

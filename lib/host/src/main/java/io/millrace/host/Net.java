@@ -115,6 +115,17 @@ public interface Net {
     /// it. Throws `EOFException` if the file is too short.
     void send(Disk.File file, long position, long count) throws IOException;
 
+    /// Empty if no [Poller] can watch this connection.
+    default Optional<Poller.Source> pollable() {
+      return Optional.empty();
+    }
+
+    /// Whether a read may return bytes that have left the socket already, so that no poller reports
+    /// them.
+    default boolean hasBufferedInput() {
+      return false;
+    }
+
     /// Whether [#send] copies the file, and so holds memory while the peer is not reading.
     default boolean copiesFiles() {
       return false;

@@ -1,6 +1,5 @@
 package io.millrace.host;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,8 +17,8 @@ public final class StopSignal {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition given = lock.newCondition();
 
-  @GuardedBy("lock")
-  private boolean isGiven;
+  /// Written under the lock.
+  private volatile boolean isGiven;
 
   public StopSignal(Clock clock) {
     this.clock = clock;
@@ -37,12 +36,7 @@ public final class StopSignal {
   }
 
   public boolean isGiven() {
-    lock.lock();
-    try {
-      return isGiven;
-    } finally {
-      lock.unlock();
-    }
+    return isGiven;
   }
 
   /// Waits up to `limit` for the signal. Returns whether it was raised.

@@ -20,6 +20,12 @@ public interface Tasks {
   /// `count` is above zero.
   default void compensateForBlocked(int count) {}
 
+  /// The number of tasks that can run at the same time. The default does not depend on the machine,
+  /// as a simulation needs.
+  default int processors() {
+    return 2;
+  }
+
   /// The code of a task.
   @FunctionalInterface
   interface Body {

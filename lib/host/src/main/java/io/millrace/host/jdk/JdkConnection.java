@@ -2,15 +2,18 @@ package io.millrace.host.jdk;
 
 import io.millrace.host.Disk;
 import io.millrace.host.Net;
+import io.millrace.host.Poller;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
-/// A connected socket in blocking mode.
-final class JdkConnection implements Net.Connection {
+/// A connected socket in blocking mode, except while a poller watches it.
+final class JdkConnection implements Net.Connection, Poller.Source {
   /// How much is copied when the socket's buffer is full while a file is sent.
   private static final int COPY_SIZE = 4096;
 
@@ -23,6 +26,8 @@ final class JdkConnection implements Net.Connection {
   /// Whether the JDK has put the socket into non-blocking mode internally, as it does at the first
   /// blocking operation on a virtual thread. Used by the writing task only.
   private boolean prepared;
+
+  private final List<ByteBuffer> unsent = new ArrayList<>(0);
 
   JdkConnection(SocketChannel channel, Net.Endpoint remote) {
     this.channel = channel;
@@ -51,8 +56,10 @@ final class JdkConnection implements Net.Connection {
 
   @Override
   public void write(ByteBuffer... sources) throws IOException {
-    if (sources.length == 1) {
-      write(sources[0]);
+    if (sources.length == 1 || !channel.isBlocking()) {
+      for (ByteBuffer source : sources) {
+        write(source);
+      }
       return;
     }
     int first = 0;
@@ -71,7 +78,9 @@ final class JdkConnection implements Net.Connection {
     int limit = source.limit();
     while (source.hasRemaining()) {
       try {
-        channel.write(HeapPieces.next(source));
+        if ((!channel.isBlocking() && hasUnsent()) || channel.write(HeapPieces.next(source)) == 0) {
+          unsent.add(ByteBuffer.allocate(source.limit(limit).remaining()).put(source).flip());
+        }
       } finally {
         source.limit(limit);
       }
@@ -143,6 +152,34 @@ final class JdkConnection implements Net.Connection {
 
   private static EOFException endOf(Disk.File file, long position) {
     return new EOFException(file + " ends before byte " + position + ", which was to be sent");
+  }
+
+  @Override
+  public Optional<Poller.Source> pollable() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public Poller newPoller() throws IOException {
+    return new JdkPoller();
+  }
+
+  @Override
+  public Poller.Watch watch(Poller poller, Runnable onReadable) throws IOException {
+    return ((JdkPoller) poller).watch(channel, onReadable);
+  }
+
+  @Override
+  public boolean hasUnsent() {
+    return !unsent.isEmpty();
+  }
+
+  @Override
+  public void resumeBlocking() throws IOException {
+    channel.configureBlocking(true);
+    while (!unsent.isEmpty()) {
+      write(unsent.removeFirst());
+    }
   }
 
   @Override

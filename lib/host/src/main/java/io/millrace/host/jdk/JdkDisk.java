@@ -45,7 +45,16 @@ final class JdkDisk implements Disk {
       case CREATE_IF_MISSING -> open(path, READ, WRITE, CREATE);
       case CREATE_PRIVATE -> createPrivate(path);
       case CREATE_DIRECT -> createDirect(path);
+      case EXISTING_DIRECT -> openDirect(path);
     };
+  }
+
+  private File openDirect(Path path) throws IOException {
+    try {
+      return open(path, WRITE, UncachedFile.direct());
+    } catch (UnsupportedOperationException e) {
+      throw new IOException(path + " cannot be opened for direct IO", e);
+    }
   }
 
   /// Some file systems accept the flag and reject the writes, so one block is written as a probe.

@@ -37,6 +37,11 @@ final class JdkTasks implements Tasks {
     Carriers.setExtra(2 * count);
   }
 
+  @Override
+  public int processors() {
+    return Runtime.getRuntime().availableProcessors();
+  }
+
   private Task start(Thread.Builder threads, String name, Body body) {
     JdkTask task = new JdkTask(name, body, threads.name(name), failureHandler);
     task.start();

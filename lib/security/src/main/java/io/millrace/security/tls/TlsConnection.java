@@ -3,6 +3,7 @@ package io.millrace.security.tls;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.host.Disk;
 import io.millrace.host.Net;
+import io.millrace.host.Poller;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -217,8 +218,11 @@ public final class TlsConnection implements Net.Connection {
           if (total > 0) {
             return total;
           }
+          int before = received.remaining();
           if (!receive()) {
             return -1;
+          } else if (received.remaining() == before) {
+            return 0; // A poller watches the connection.
           }
         }
         case BUFFER_OVERFLOW -> recordSize = engine.getSession().getApplicationBufferSize();
@@ -340,6 +344,16 @@ public final class TlsConnection implements Net.Connection {
     } finally {
       buffers.give(content);
     }
+  }
+
+  @Override
+  public Optional<Poller.Source> pollable() {
+    return isReady ? plain.pollable() : Optional.empty();
+  }
+
+  @Override
+  public boolean hasBufferedInput() {
+    return received.hasRemaining() || (decrypted != null && decrypted.hasRemaining());
   }
 
   @Override
