@@ -15,6 +15,7 @@ import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -252,10 +253,11 @@ final class LeaderFetcher {
       stop.await(FIRST_BACKOFF);
       return;
     }
+    Set<FollowedPartition> asked = new HashSet<>(partitions);
     try {
       for (FetchResponse.FetchableTopicResponse topic : response.responses()) {
         for (FetchResponse.PartitionData answer : topic.partitions()) {
-          take(PartitionKey.byId(topic.topicId(), answer.partitionIndex()), answer, partitions);
+          take(PartitionKey.byId(topic.topicId(), answer.partitionIndex()), answer, asked);
         }
       }
     } finally {
@@ -308,7 +310,7 @@ final class LeaderFetcher {
   }
 
   private void take(
-      PartitionKey key, FetchResponse.PartitionData answer, List<FollowedPartition> asked) {
+      PartitionKey key, FetchResponse.PartitionData answer, Set<FollowedPartition> asked) {
     Slot slot;
     lock.lock();
     try {

@@ -14,7 +14,9 @@ import io.millrace.storage.segment.EndMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class LedPartition implements HostedPartition {
   /// How long a producer waits before the leader checks whether the controller still hears from it.
   private static final Duration TOUCH_CHECK = Duration.ofMillis(200);
+
+  private static final Comparator<CommitListener> BY_OFFSET =
+      (one, other) -> Long.compare(one.endOffset, other.endOffset);
 
   private final Replica replica;
   private final PartitionLog log;
@@ -63,6 +68,11 @@ public final class LedPartition implements HostedPartition {
   private volatile int replicaCount;
   private volatile int isrSize;
   private volatile boolean closed;
+
+  private record CommitListener(long endOffset, Runnable listener) {}
+
+  @GuardedBy("lock")
+  private final PriorityQueue<CommitListener> commitListeners = new PriorityQueue<>(1, BY_OFFSET);
 
   /// The watchers to notify of new records for consumers.
   private final Watchers watchers = new Watchers();
@@ -274,6 +284,18 @@ public final class LedPartition implements HostedPartition {
         clock.await(lock, advanced, deadline);
       }
       return ErrorCode.NONE;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Has `listener` called, under the lock, when everything below `endOffset` is committed. Returns
+  /// false if that is so already. It is not called if the leadership ends.
+  public boolean tryNotifyAt(long endOffset, Runnable listener) {
+    lock.lock();
+    try {
+      return !isCommitted(endOffset)
+          && commitListeners.add(new CommitListener(endOffset, listener));
     } finally {
       lock.unlock();
     }
@@ -519,6 +541,9 @@ public final class LedPartition implements HostedPartition {
     lock.lock();
     try {
       announced = Math.max(announced, raisedTo);
+      while (!commitListeners.isEmpty() && isCommitted(commitListeners.element().endOffset)) {
+        commitListeners.remove().listener.run();
+      }
       advanced.signalAll();
     } finally {
       lock.unlock();

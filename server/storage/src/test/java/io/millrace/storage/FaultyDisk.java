@@ -48,7 +48,7 @@ public final class FaultyDisk implements Disk {
 
   @Override
   public File open(Path path, OpenMode mode) throws IOException {
-    if (mode != OpenMode.EXISTING && !disk.exists(path)) {
+    if (mode.creates() && !disk.exists(path)) {
       takeRoom();
       if (!hasRoomFor.test(path)) {
         throw new DiskFullException("No space left on device");

@@ -10,11 +10,13 @@ import io.millrace.storage.directory.DataFormat;
 import io.millrace.storage.directory.KafkaDirectory;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.flush.DirectoryLoad;
 import io.millrace.storage.health.LogDirectoryException;
 import io.millrace.storage.log.LogDirectoryOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// Opens the data directories of a node, unless they show that the node was started with the wrong
 /// settings.
@@ -38,6 +40,14 @@ public final class DataDirectories {
             .withProducerExpiration(storage.producerIdExpiration())
             .withProducerCheckInterval(storage.producerIdCheckInterval())
             .withJournalBytes(storage.journalBytes())
+            .withJournalRoot(
+                Optional.of(config.settings().get(BrokerKeys.LOG_JOURNAL_DIR))
+                    .filter(name -> !name.isBlank())
+                    .map(Path::of))
+            .withLoad(
+                new DirectoryLoad.Options(
+                    config.settings().get(BrokerKeys.LOG_BUSY_BYTES_PER_SECOND),
+                    config.settings().get(BrokerKeys.LOG_DIRECT_IO_ENABLE)))
             .withReserveBytes(storage.reserveBytes())
             .withBudgets(resources.ofStorage())
             .withStallTimeout(config.settings().get(BrokerKeys.DISK_STALL_TIMEOUT_MS));

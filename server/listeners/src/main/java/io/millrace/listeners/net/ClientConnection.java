@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's connection: reads requests and passes them one at a time to a [RequestDispatcher],
-/// in [Burst]s. A [ResponseQueue] sends the replies in the same order.
+/// One client's connection: reads requests and passes them one at a time to a [RequestDispatcher].
+/// A [ResponseQueue] sends the replies in the same order.
 ///
-/// [#run] is the connection's reading task. Closing, from any task, ends it.
+/// [#run] is the connection's reading task. While the client only produces, a [SharedReader] reads
+/// in its place ([Lending]). Closing, from any task, ends it.
 public final class ClientConnection {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
@@ -36,7 +37,8 @@ public final class ClientConnection {
   private final String listener;
   private final FrameReader frames;
   private final ResponseQueue responses;
-  private final Burst burst;
+  private final Lending lending;
+  private final Loan.Requests requests = new Requests();
   private final RequestDispatcher dispatcher;
   private final HeaderlessSasl bareLogin;
   private final RequestLog requestLog;
@@ -69,6 +71,7 @@ public final class ClientConnection {
 
   /// The limits that all connections of a server share, and where their failures are logged.
   record Shared(
+      SharedReaders readers,
       RequestMemory memory,
       ReadBuffers readBuffers,
       SendBuffers sendBuffers,
@@ -94,16 +97,12 @@ public final class ClientConnection {
     this.notices = shared.notices();
     this.frames =
         new FrameReader(
-            socket,
-            host.clock(),
-            shared.memory(),
-            tasks == TaskKind.DEDICATED ? shared.readBuffers() : null,
-            maxRequestBytes);
+            socket, host.clock(), shared.memory(), shared.readBuffers(), maxRequestBytes);
     this.responses = new ResponseQueue(socket, host, tasks, shared.sendBuffers(), this::close);
-    this.burst = new Burst(frames, responses, tasks);
+    this.lending = new Lending(shared.readers(), socket, frames, responses);
     Caller caller = new Caller(listener, socket.remote(), watch(), login);
     this.dispatcher =
-        new RequestDispatcher(apis, caller, responses, burst, shared.large(), failures, notices);
+        new RequestDispatcher(apis, caller, responses, lending, shared.large(), failures, notices);
     this.bareLogin = new HeaderlessSasl(apis, caller);
     this.requestLog = new RequestLog(apis, caller);
     this.closed = new StopSignal(host.clock());
@@ -140,7 +139,7 @@ public final class ClientConnection {
 
       @Override
       public FlushGroup flushes() {
-        return burst.flushes();
+        return lending.flushes();
       }
 
       @Override
@@ -198,7 +197,7 @@ public final class ClientConnection {
       // For example a request that gets no memory, although no other request holds any.
       failures.log("Closed the connection from " + remote(), e);
     } finally {
-      burst.abandon();
+      lending.flushes().handOver();
       frames.close();
       sayGoodbye();
       close();
@@ -213,8 +212,11 @@ public final class ClientConnection {
       return true;
     }
     pause = Deadline.NEVER;
-    // The pause does not delay earlier requests.
-    return host.clock().isPast(until) || (burst.end() && !closed.await(until));
+    if (host.clock().isPast(until)) {
+      return true;
+    }
+    lending.beforeWaiting();
+    return !closed.await(until);
   }
 
   /// Waits for the next request. A known pause is served first, because a large request would
@@ -233,13 +235,21 @@ public final class ClientConnection {
     if (login.awaitsBareMessage()) {
       return answerBare(frame);
     }
-    requestLog.note(frame);
-    short apiId = frame.getShort(0);
-    boolean goOn = dispatcher.dispatch(frame);
-    if (goOn && burst.takesNext(apiId)) {
-      return true;
+    return login.isOpen() ? lending.serve(frame, requests) : requests.answer(frame);
+  }
+
+  private final class Requests implements Loan.Requests {
+    @Override
+    public boolean answer(ByteBuffer frame) throws IOException, InterruptedException {
+      lastRequestNanos = host.clock().nanos();
+      requestLog.note(frame);
+      return dispatcher.dispatch(frame);
     }
-    return burst.end() && goOn;
+
+    @Override
+    public boolean isOpenForRequests() {
+      return pause.isNever() && !closed.isGiven();
+    }
   }
 
   /// Writes directly to the socket, since no response is outstanding before authentication.
@@ -305,6 +315,7 @@ public final class ClientConnection {
     } catch (IOException e) {
       LOG.debug("Closing the connection from {}: {}", remote(), e.toString());
     }
+    lending.signal();
   }
 
   /// The reason for closing the connection now, if it makes no progress.
@@ -327,7 +338,9 @@ public final class ClientConnection {
       return Optional.of("its user or delegation token was deleted");
     }
     wasRevoked = login.isRevoked();
-    boolean isIdle = Math.min(now - lastRequestNanos, responses.restNanos(now)) > maxIdleNanos;
+    boolean isIdle =
+        Math.min(now - lastRequestNanos, responses.restNanos(now)) > maxIdleNanos
+            && !lending.hasReplies();
     return isIdle ? Optional.of("it was idle") : Optional.empty();
   }
 

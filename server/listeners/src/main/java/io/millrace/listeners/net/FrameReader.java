@@ -10,17 +10,16 @@ import org.jspecify.annotations.Nullable;
 /// Splits the bytes of a connection into frames, each prefixed with a four-byte length.
 ///
 /// Small frames stay in the read buffer, which also takes the bytes after them, so that a burst of
-/// small frames costs one read. The first medium-sized frame replaces that buffer with one of the
-/// [ReadBuffers], if the connection may have one. A large frame gets a buffer of its own, which
-/// grows with the bytes that have arrived. So a false length costs little memory.
+/// small frames costs one read. Medium-sized frames use one of the [ReadBuffers] in its place, if
+/// one is free. A large frame gets a buffer of its own, which grows with the bytes that have
+/// arrived. So a false length costs little memory.
 ///
-/// Used by the connection's reading task only.
+/// Used by the task that reads the connection.
 final class FrameReader {
   /// The smallest request: API key, version, correlation id.
   static final int MIN_REQUEST = 8;
 
   private static final int INPUT_SIZE = 8 * 1024;
-  private static final ByteBuffer NO_INPUT = ByteBuffer.allocate(0);
 
   /// The first buffer of a large frame. It holds a usual batch, so that growing, which copies, is
   /// rare.
@@ -31,7 +30,14 @@ final class FrameReader {
   private final @Nullable ReadBuffers readBuffers;
   private int minFrame = MIN_REQUEST;
   private int maxFrame;
-  private ByteBuffer input = ByteBuffer.allocateDirect(INPUT_SIZE).limit(0);
+  private final ByteBuffer small = ByteBuffer.allocateDirect(INPUT_SIZE).limit(0);
+  private ByteBuffer input = small;
+
+  /// Whether the last [#readAvailable] got more than the small buffer takes.
+  private boolean isBulky;
+
+  /// Whether it has filled the read buffer.
+  private boolean isFull;
 
   /// The buffer of the last frame, if it has one of its own.
   private @Nullable ByteBuffer owned;
@@ -65,6 +71,10 @@ final class FrameReader {
   /// Throws [FramingException] for a length that is too small or too large, and `EOFException` if
   /// the stream ends inside a frame.
   @Nullable ByteBuffer next() throws IOException, InterruptedException {
+    if (input.remaining() < Integer.BYTES) {
+      shrink();
+    }
+    arrival.end();
     if (!fillTo(Integer.BYTES)) {
       return null;
     }
@@ -75,15 +85,12 @@ final class FrameReader {
               .orElse("a frame of " + size + " bytes; allowed are " + minFrame + " to " + maxFrame),
           size);
     }
-    input.position(input.position() + Integer.BYTES);
-    if (input.remaining() >= size) {
+    long total = (long) Integer.BYTES + size;
+    if (input.remaining() >= total) {
       return inPlace(size);
     }
     arrival.begin();
-    if (readBuffers != null && size > input.capacity() && size <= ReadBuffers.BYTES) {
-      input = readBuffers.take().put(input).flip();
-    }
-    ByteBuffer frame = size <= input.capacity() ? inPlace(size) : large(size);
+    ByteBuffer frame = tryMakeRoom(total) ? inPlace(size) : large(size);
     arrival.end();
     return frame;
   }
@@ -94,27 +101,99 @@ final class FrameReader {
     return owned == null && !input.hasRemaining();
   }
 
-  /// Whether [#next] will return a request of this API without reading or failing.
-  boolean hasArrived(short apiId) {
-    int at = input.position();
-    int following = input.remaining() - Integer.BYTES;
-    if (following < MIN_REQUEST) {
-      return false;
+  /// Whether the last frame is in the read buffer, so that [#unread] takes it.
+  boolean isInPlace() {
+    return owned == null;
+  }
+
+  /// Makes the last frame the next one again.
+  void unread(ByteBuffer frame) {
+    input.position(input.position() - frame.capacity() - Integer.BYTES);
+  }
+
+  /// Reads from a connection that a poller watches. Returns the number of bytes; -1 at the end of
+  /// the stream.
+  int readAvailable() throws IOException {
+    if (isBulky) {
+      var _ = tryMakeRoom(ReadBuffers.BYTES);
     }
-    int size = input.getInt(at);
-    return size >= MIN_REQUEST
-        && size <= Math.min(following, maxFrame)
-        && input.getShort(at + Integer.BYTES) == apiId;
+    compact();
+    try {
+      int count = input.hasRemaining() ? connection.read(input) : 0;
+      isBulky = input.position() >= INPUT_SIZE;
+      if (arrival.isInProgress()) {
+        arrival.moved(count);
+      }
+      isFull = !input.hasRemaining();
+      return count;
+    } finally {
+      input.flip();
+    }
+  }
+
+  boolean hasBufferedInput() {
+    return connection.hasBufferedInput();
+  }
+
+  /// Returns the next frame if it has arrived whole, and its size is allowed.
+  @Nullable ByteBuffer poll() throws IOException {
+    int size = input.remaining() < Integer.BYTES ? -1 : input.getInt(input.position());
+    if (size < minFrame || size > Math.min(maxFrame, input.remaining() - Integer.BYTES)) {
+      return null;
+    }
+    if (arrival.isInProgress()) {
+      arrival.end();
+    }
+    return inPlace(size);
+  }
+
+  /// Prepares to wait for a poller, after [#poll] has returned null. Returns false if only [#next]
+  /// can continue.
+  boolean tryPause() {
+    if (isFull && hasBufferedInput()) {
+      return false;
+    } else if (input.remaining() < Integer.BYTES) {
+      shrink();
+      return true;
+    }
+    if (!arrival.isInProgress()) {
+      arrival.begin();
+    }
+    int size = input.getInt(input.position());
+    return size >= minFrame && size <= maxFrame && tryMakeRoom((long) Integer.BYTES + size);
+  }
+
+  /// Returns whether the read buffer takes that many bytes, after exchanging it if necessary.
+  private boolean tryMakeRoom(long bytes) {
+    if (readBuffers != null && bytes > input.capacity() && bytes <= ReadBuffers.BYTES) {
+      ByteBuffer larger = readBuffers.tryTake();
+      input = larger == null ? input : larger.put(input).flip();
+    }
+    return bytes <= input.capacity();
+  }
+
+  private void shrink() {
+    if (readBuffers != null && input.capacity() == ReadBuffers.BYTES) {
+      ByteBuffer large = input;
+      input = small.clear().put(large).flip();
+      readBuffers.giveBack(large);
+    }
+  }
+
+  /// Prepares the read buffer for a read, without copying a partial frame onto itself.
+  private void compact() {
+    if (input.position() == 0) {
+      input.position(input.limit()).limit(input.capacity());
+    } else {
+      input.compact();
+    }
   }
 
   /// Releases all memory. Nothing is read after this.
   void close() {
     release();
-    if (readBuffers != null && input.capacity() == ReadBuffers.BYTES) {
-      ByteBuffer large = input;
-      input = NO_INPUT;
-      readBuffers.giveBack(large);
-    }
+    input.limit(0);
+    shrink();
   }
 
   /// Releases the last frame.
@@ -132,20 +211,22 @@ final class FrameReader {
   }
 
   private ByteBuffer inPlace(int size) throws IOException {
-    if (!fillTo(size)) {
+    if (!fillTo(Integer.BYTES + size)) {
       throw new EOFException("the stream ended inside a frame of " + size + " bytes");
     }
-    ByteBuffer frame = input.slice(input.position(), size);
-    input.position(input.position() + size);
+    ByteBuffer frame = input.slice(input.position() + Integer.BYTES, size);
+    input.position(input.position() + Integer.BYTES + size);
     return frame;
   }
 
   private ByteBuffer large(int size) throws IOException, InterruptedException {
     arrival.end(); // waiting for memory is not the client's fault
-    ByteBuffer buffer = memory.acquire(Math.min(size, FIRST_ALLOCATION));
+    ByteBuffer buffer =
+        memory.acquire(Math.min(size, Math.max(input.remaining(), FIRST_ALLOCATION)));
     owned = buffer;
     arrival.begin();
-    buffer.put(input);
+    buffer.put(input.position(input.position() + Integer.BYTES));
+    shrink();
     while (buffer.position() < size) {
       if (!buffer.hasRemaining()) {
         arrival.end();
@@ -169,7 +250,7 @@ final class FrameReader {
     if (input.remaining() >= count) {
       return true;
     }
-    input.compact();
+    compact();
     try {
       while (input.position() < count) {
         int read = connection.read(input);

@@ -2,20 +2,28 @@ package io.millrace.listeners.net;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
-/// Large read buffers, which take several produce requests with one read. A connection keeps its
-/// buffer until it closes. Only connections with threads of their own get one, which limits their
-/// number.
+/// Large read buffers, which take several produce requests with one read. A connection holds one
+/// only while it has bytes in it.
 final class ReadBuffers {
-  /// Five requests with a batch of Kafka's default size for each of three partitions.
-  static final int BYTES = 256 * 1024;
+  static final int BYTES = 512 * 1024;
+
+  private static final int MAX_BUFFERS = 48;
 
   private final ConcurrentLinkedDeque<ByteBuffer> spare = new ConcurrentLinkedDeque<>();
+  private final AtomicInteger allocated = new AtomicInteger();
 
-  /// A cleared buffer of [#BYTES].
-  ByteBuffer take() {
+  /// A cleared buffer of [#BYTES]; null if all are in use.
+  @Nullable ByteBuffer tryTake() {
     ByteBuffer used = spare.poll();
-    return used == null ? ByteBuffer.allocateDirect(BYTES) : used.clear();
+    if (used != null) {
+      return used.clear();
+    }
+    return allocated.getAndUpdate(count -> Math.min(count + 1, MAX_BUFFERS)) < MAX_BUFFERS
+        ? ByteBuffer.allocateDirect(BYTES)
+        : null;
   }
 
   void giveBack(ByteBuffer buffer) {

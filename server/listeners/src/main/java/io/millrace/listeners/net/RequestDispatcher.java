@@ -56,7 +56,7 @@ final class RequestDispatcher {
   private final ApiRegistry apis;
   private final Caller caller;
   private final ResponseQueue responses;
-  private final Burst burst;
+  private final Lending lending;
   private final LargeRequests large;
   private final RequestFailures failures;
   private final Notices notices;
@@ -66,7 +66,7 @@ final class RequestDispatcher {
       ApiRegistry apis,
       Caller caller,
       ResponseQueue responses,
-      Burst burst,
+      Lending lending,
       LargeRequests large,
       RequestFailures failures,
       Notices notices) {
@@ -74,7 +74,7 @@ final class RequestDispatcher {
     this.apis = apis;
     this.caller = caller;
     this.responses = responses;
-    this.burst = burst;
+    this.lending = lending;
     this.large = large;
     this.failures = failures;
   }
@@ -108,7 +108,7 @@ final class RequestDispatcher {
     if (version < api.lowestVersion() || version > api.highestStableVersion()) {
       Optional<ApiMessage> refusal = handler.get().unknownVersion();
       return refusal.isPresent()
-          ? burst.end() && responses.send(ResponseSlot.of(frame, api, (short) 0), refusal.get())
+          ? responses.send(ResponseSlot.of(frame, api, (short) 0), refusal.get())
           : close(
               "version %d of %s is outside %d to %d"
                   .formatted(version, api, api.lowestVersion(), api.highestStableVersion()));
@@ -124,8 +124,8 @@ final class RequestDispatcher {
     try {
       reply = handle(request, LargeRequests.SMALL_BYTES, true);
     } catch (LargeMessageException _) {
-      // Earlier requests must not wait while this one waits for its turn.
-      return burst.end() && dispatchLarge(request);
+      lending.beforeWaiting();
+      return dispatchLarge(request);
     }
     return answer(request, reply);
   }
@@ -143,7 +143,7 @@ final class RequestDispatcher {
     try {
       Reply reply = handle(request, large.maxBytes(), false);
       large.handled(turn.get());
-      return answer(request, reply) && burst.end();
+      return answer(request, reply);
     } catch (LargeMessageException e) {
       LOG.info(
           "A {} request from {} is too large: {}", request.api(), caller.address(), e.getMessage());
@@ -208,34 +208,9 @@ final class RequestDispatcher {
   }
 
   private boolean answer(Request request, Reply reply) throws IOException, InterruptedException {
-    if (!burst.isOpen()) {
-      return send(request, reply);
+    if (lending.tryHold(request.slot(), reply)) {
+      return true;
     }
-    burst.hold(new HeldReply(request, reply));
-    return !reply.endsConnection();
-  }
-
-  private final class HeldReply implements Burst.Held {
-    private final Request request;
-    private final Reply reply;
-
-    HeldReply(Request request, Reply reply) {
-      this.request = request;
-      this.reply = reply;
-    }
-
-    @Override
-    public boolean send() throws IOException, InterruptedException {
-      return RequestDispatcher.this.send(request, reply);
-    }
-
-    @Override
-    public Reply reply() {
-      return reply;
-    }
-  }
-
-  private boolean send(Request request, Reply reply) throws IOException, InterruptedException {
     try {
       return send(request.slot(), reply);
     } catch (UnsendableException e) {
@@ -251,7 +226,7 @@ final class RequestDispatcher {
       case Reply.Now(ApiMessage response, boolean isLast) ->
           responses.send(slot, response) && !isLast;
       case Reply.Later(Reply.Answer answer) ->
-          (burst.isAlone() && answer.awaitBriefly())
+          (lending.isAlone() && answer.awaitBriefly())
               ? responses.send(slot, answer.await())
               : responses.sendLater(slot, answer);
       case Reply.Silent _ -> true;

@@ -2,12 +2,14 @@ package io.millrace.listeners.net;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.BrokenStateError;
+import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.listeners.request.Reply;
 import io.millrace.protocol.ApiMessage;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -44,11 +46,6 @@ final class ResponseQueue {
   private final Runnable onFailure;
   private final ResponseWriter writer;
 
-  /// These two are used by the reading task only.
-  private final List<ResponseWriter.Encoded> corked = new ArrayList<>();
-
-  private boolean isCorked;
-
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -81,11 +78,7 @@ final class ResponseQueue {
   boolean send(ResponseSlot slot, ApiMessage response) throws IOException, InterruptedException {
     if (isIdle()) {
       // Only the reading task, which runs this, adds replies. So no other task is writing now.
-      if (isCorked) {
-        corked.add(ResponseWriter.encode(slot, response));
-      } else {
-        writer.write(slot, response);
-      }
+      writer.write(slot, response);
       return true;
     }
     Finished finished = new Finished(ResponseWriter.encode(slot, response));
@@ -98,14 +91,7 @@ final class ResponseQueue {
   }
 
   /// Sends a response in request order once it is ready. Returns false if the connection is closed.
-  boolean sendLater(ResponseSlot slot, Reply.Answer answer)
-      throws IOException, InterruptedException {
-    try {
-      writer.writeAll(corked);
-    } catch (IOException | RuntimeException | Error e) {
-      answer.abandon();
-      throw e;
-    }
+  boolean sendLater(ResponseSlot slot, Reply.Answer answer) throws InterruptedException {
     lock.lock();
     try {
       return enqueue(new Awaited(slot, answer), 0);
@@ -114,29 +100,36 @@ final class ResponseQueue {
     }
   }
 
-  /// Collects the responses that the reading task would write, until [#uncork].
-  void cork() {
-    isCorked = true;
+  /// The writer, for the reading task while no reply is outstanding.
+  ResponseWriter writer() {
+    return writer;
   }
 
-  /// Sends the collected responses with one write.
-  void uncork() throws IOException {
-    isCorked = false;
-    writer.writeAll(corked);
+  int owedCount() {
+    lock.lock();
+    try {
+      return owed.size();
+    } finally {
+      lock.unlock();
+    }
   }
 
-  /// Closes the collected responses, which will not be sent.
-  void dropCorked() {
-    corked.forEach(ResponseWriter.Encoded::close);
-    corked.clear();
+  /// Returns whether the queue has become idle in time.
+  boolean drainWithin(Duration time) throws InterruptedException {
+    drain(host.clock().deadlineIn(time));
+    return isIdle();
   }
 
   /// Waits until no reply is outstanding.
   void drain() throws InterruptedException {
+    drain(Deadline.NEVER);
+  }
+
+  private void drain(Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
-      while (!owed.isEmpty() && !abandoned) {
-        changed.await();
+      while (!owed.isEmpty() && !abandoned && !host.clock().isPast(deadline)) {
+        host.clock().await(lock, changed, deadline);
       }
     } finally {
       lock.unlock();

@@ -3,6 +3,7 @@ package io.millrace.listeners.net;
 import io.millrace.host.Clock;
 import io.millrace.host.Disk;
 import io.millrace.host.Net;
+import io.millrace.host.Poller;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageWriter;
 import io.millrace.protocol.RecordData;
@@ -59,6 +60,34 @@ final class ResponseWriter {
       send(writer.chunks());
     } finally {
       writer.reset(); // an idle connection holds on to nothing
+    }
+  }
+
+  /// Encodes a response without records, for the next [#flush].
+  void add(ResponseSlot slot, ApiMessage response) {
+    try (response) {
+      encode(writer, slot, response);
+    }
+  }
+
+  /// Writes the responses that were added.
+  void flush() throws IOException {
+    if (writer.size() > 0) {
+      try {
+        send(writer.chunks());
+      } finally {
+        writer.reset();
+      }
+    }
+  }
+
+  /// Sends what the socket has not taken while a poller watched it.
+  void resumeBlocking(Poller.Source source) throws IOException {
+    progress.begin();
+    try {
+      source.resumeBlocking();
+    } finally {
+      progress.end();
     }
   }
 

@@ -86,6 +86,7 @@ public final class SocketServer {
     LargeRequests large = new LargeRequests(host.clock(), Runtime.getRuntime().maxMemory());
     this.shared =
         new ClientConnection.Shared(
+            new SharedReaders(host),
             memory,
             new ReadBuffers(),
             new SendBuffers(),
@@ -190,6 +191,7 @@ public final class SocketServer {
     for (Tasks.Task task : acceptors) {
       task.join();
     }
+    shared.readers().stop();
   }
 
   /// The name, authentication and APIs that all connections of a listener share.

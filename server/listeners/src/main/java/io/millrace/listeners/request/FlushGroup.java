@@ -24,18 +24,7 @@ public final class FlushGroup {
     return flushes;
   }
 
-  public boolean isEmpty() {
-    return flushes == null || flushes.isEmpty();
-  }
-
-  /// Flushes on the calling task if the flusher is idle, and queues the flushes otherwise.
-  public void run() {
-    if (flushes != null) {
-      flushes.run();
-    }
-  }
-
-  /// Queues the flushes for the flusher.
+  /// Wakes the flushers.
   public void handOver() {
     if (flushes != null) {
       flushes.handOver();

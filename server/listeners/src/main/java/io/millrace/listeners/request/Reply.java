@@ -29,6 +29,15 @@ public sealed interface Reply {
     return this instanceof Close || (this instanceof Now now && now.isLast());
   }
 
+  /// Releases a reply that will not be sent.
+  default void abandon() {
+    switch (this) {
+      case Now now -> now.response().close();
+      case Later later -> later.answer().abandon();
+      case Silent _, Close _ -> {}
+    }
+  }
+
   /// Returns this reply with its response transformed.
   default Reply map(UnaryOperator<ApiMessage> change) {
     return switch (this) {
@@ -56,8 +65,13 @@ public sealed interface Reply {
     }
 
     @Override
-    public boolean awaitsOtherNodes() {
-      return answer.awaitsOtherNodes();
+    public boolean isReadyOrNotifies(Runnable listener) {
+      return answer.isReadyOrNotifies(listener);
+    }
+
+    @Override
+    public boolean needsTask() {
+      return answer.needsTask();
     }
 
     @Override
@@ -84,9 +98,15 @@ public sealed interface Reply {
       return false;
     }
 
-    /// Whether the response needs more than the flushes that its request has deferred.
-    default boolean awaitsOtherNodes() {
-      return false;
+    /// Like [#isReady]. If not, `listener` is called when it is worth asking again, unless
+    /// [#needsTask] comes first. It must return quickly.
+    default boolean isReadyOrNotifies(Runnable listener) {
+      return isReady();
+    }
+
+    /// Whether only a call of [#await] brings the response now, for example after a timeout.
+    default boolean needsTask() {
+      return true;
     }
 
     /// The connection is gone. A call of [#await], running or still to come, should return soon

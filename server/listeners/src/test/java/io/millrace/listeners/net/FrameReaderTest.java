@@ -59,28 +59,26 @@ final class FrameReaderTest {
     byte[] two = encode(List.of(frame, frame));
     byte[] twoAndAHalf = Arrays.copyOf(encode(List.of(frame, frame, frame)), 50_000);
     FrameReader reader = reader(List.of(two, twoAndAHalf), new RequestMemory(1_000_000));
-    List<Boolean> arrived = new ArrayList<>();
+
     for (int i = 0; i < 4; i++) {
       assertThat(reader.next()).isEqualTo(ByteBuffer.wrap(frame));
-      arrived.add(reader.hasArrived((short) 0));
-      assertThat(reader.hasArrived((short) 1)).isFalse();
+
       assertThat(reader.isDrained()).isEqualTo(i == 1);
     }
-    assertThat(arrived).containsExactly(true, false, true, false);
   }
 
   @Test
   void aReadBufferServesOneConnectionAfterTheOther() throws Exception {
     ReadBuffers buffers = requireNonNull(readBuffers);
-    ByteBuffer known = buffers.take();
+    ByteBuffer known = requireNonNull(buffers.tryTake());
     buffers.giveBack(known);
     FrameReader reader = reader(List.of(encode(List.of(bytes(20_000, 1)))), new RequestMemory(1));
     assertThat(reader.next()).isNotNull();
-    assertThat(buffers.take()).isNotSameAs(known);
+    assertThat(buffers.tryTake()).isNotSameAs(known);
     reader.close();
     reader.close();
-    assertThat(buffers.take()).isSameAs(known);
-    assertThat(buffers.take()).isNotSameAs(known);
+    assertThat(buffers.tryTake()).isSameAs(known);
+    assertThat(buffers.tryTake()).isNotSameAs(known);
   }
 
   @Test

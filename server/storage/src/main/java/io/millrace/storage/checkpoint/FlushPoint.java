@@ -15,4 +15,11 @@ public record FlushPoint(long offset, Segment segment, SegmentState state) {
   public int position() {
     return state.sizeInBytes();
   }
+
+  /// The beginning of a segment comes after the end of the one before it, although both have the
+  /// same offset.
+  public boolean isAfter(FlushPoint other) {
+    return offset > other.offset
+        || (offset == other.offset && segment.baseOffset() > other.segment.baseOffset());
+  }
 }

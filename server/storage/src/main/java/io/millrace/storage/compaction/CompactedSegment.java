@@ -24,7 +24,7 @@ public final class CompactedSegment {
 
   /// The number of bytes forced at a time. One large force at the end would delay the forces that
   /// producers wait for.
-  private static final int FORCE_BYTES = 4 << 20;
+  private static final int FORCE_BYTES = 1 << 20;
 
   private final Disk disk;
   private final Path directory;

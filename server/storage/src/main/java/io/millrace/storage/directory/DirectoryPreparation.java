@@ -6,6 +6,7 @@ import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.flush.Journal;
+import io.millrace.storage.flush.JournalPlace;
 import io.millrace.storage.recovery.JournalReplay;
 import io.millrace.storage.recovery.SegmentTails;
 import java.io.IOException;
@@ -24,6 +25,7 @@ final class DirectoryPreparation {
 
   private final Host host;
   private final Path directory;
+  private final JournalPlace journal;
   private final MetaProperties meta;
   private final SegmentTails tails;
   private final ReentrantLock lock = new ReentrantLock();
@@ -45,15 +47,20 @@ final class DirectoryPreparation {
 
   DirectoryPreparation(
       Host host,
-      Path directory,
+      JournalPlace journal,
       MetaProperties meta,
       Optional<DirectoryCheckpoint.Content> checkpoint) {
     this.host = host;
-    this.directory = directory;
+    this.journal = journal;
+    this.directory = journal.logDirectory();
     this.meta = meta;
     this.checkpoint = checkpoint.orElse(DirectoryCheckpoint.Content.NONE);
     this.tails = new SegmentTails(host, directory, this.checkpoint.logs());
     this.nextAttempt = host.clock().deadlineIn(Duration.ZERO);
+  }
+
+  JournalPlace journal() {
+    return journal;
   }
 
   SegmentTails tails() {
@@ -108,6 +115,7 @@ final class DirectoryPreparation {
       JournalReplay.Result replayed = JournalReplay.run(host, directory, checkpoint);
       wasJournalDamaged |= replayed.wasDamaged();
       tails.force(replayed.written());
+      journal.prepare(host.disk());
       checkpoint = DirectoryCheckpoint.Content.NONE;
       refusal = null;
       isDone = true;

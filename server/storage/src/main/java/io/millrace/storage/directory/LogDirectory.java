@@ -20,6 +20,7 @@ import io.millrace.storage.file.PartitionMetadata;
 import io.millrace.storage.file.WatchedDisk;
 import io.millrace.storage.flush.Flusher;
 import io.millrace.storage.flush.Journal;
+import io.millrace.storage.flush.JournalPlace;
 import io.millrace.storage.health.DamageReports;
 import io.millrace.storage.health.DirectoryFailure;
 import io.millrace.storage.health.DirectoryHealth;
@@ -63,6 +64,7 @@ public final class LogDirectory implements Closeable {
   private final Disk disk;
   private final Path path;
   private final MetaProperties meta;
+  private final JournalPlace journalPlace;
   private final Disk.Lock directoryLock;
   private final LogHome home;
   private final Checkpoints checkpoints;
@@ -110,6 +112,7 @@ public final class LogDirectory implements Closeable {
     this.disk = host.disk();
     this.path = path;
     this.meta = preparation.meta();
+    this.journalPlace = preparation.journal();
     this.directoryLock = directoryLock;
     this.stamp = stamp;
     DirectoryFailure failure = new DirectoryFailure(path, host.tasks());
@@ -128,7 +131,12 @@ public final class LogDirectory implements Closeable {
             names,
             new Deletions(host, checkpoints::noteUntracedDeletions),
             new Flusher(
-                host, names, health, journal(host, options), options.budgets().writeBuffers()),
+                host,
+                names,
+                health,
+                journal(host, options),
+                options.budgets().writeBuffers(),
+                options.space().load()),
             checkpoints,
             options.budgets(),
             new TruncatedRecords(host, path));
@@ -170,7 +178,13 @@ public final class LogDirectory implements Closeable {
       DataFormat.check(disk, path);
       MetaProperties meta = MetaProperties.readOrMake(disk, host.entropy(), path, options);
       Optional<DirectoryCheckpoint.Content> checkpoint = readCheckpoint(disk, path);
-      DirectoryPreparation preparation = new DirectoryPreparation(host, path, meta, checkpoint);
+      JournalPlace place =
+          options
+              .space()
+              .journalRoot()
+              .map(root -> JournalPlace.below(root, path, meta.directoryId()))
+              .orElse(JournalPlace.in(path));
+      DirectoryPreparation preparation = new DirectoryPreparation(host, place, meta, checkpoint);
       prepare(preparation, path, needsRoom);
       LogLoader.KnownOffsets offsets =
           checkpoint.isPresent()
@@ -200,10 +214,11 @@ public final class LogDirectory implements Closeable {
   }
 
   private Optional<Journal> journal(Host host, LogDirectoryOptions options) {
-    int fileBytes = options.space().journalBytesOn(disk, path) / Journal.FILES;
+    int fileBytes = options.space().journalBytesOn(disk, journalPlace) / Journal.FILES;
     return fileBytes == 0
         ? Optional.empty()
-        : Optional.of(new Journal(disk, host.entropy(), path, fileBytes, checkpoints::generation));
+        : Optional.of(
+            new Journal(disk, host.entropy(), journalPlace, fileBytes, checkpoints::generation));
   }
 
   private static Optional<DirectoryCheckpoint.Content> readCheckpoint(Disk disk, Path path)
@@ -318,7 +333,7 @@ public final class LogDirectory implements Closeable {
 
   /// The files of damaged journals, which stay until an operator removes them.
   public List<Path> quarantinedJournals() throws IOException {
-    return JournalReplay.quarantined(disk, path);
+    return JournalReplay.quarantined(disk, journalPlace.directory());
   }
 
   /// How often damage was found since the directory was opened: in its journal, in a log that was

@@ -38,7 +38,8 @@ public final class CachingDisk extends ForwardingDisk {
   @Override
   public File open(Path path, OpenMode mode) throws IOException {
     File file = super.open(path, mode);
-    if (!LogNames.isSegment(String.valueOf(path.getFileName()))) {
+    if (mode == OpenMode.EXISTING_DIRECT
+        || !LogNames.isSegment(String.valueOf(path.getFileName()))) {
       return file;
     }
     CachedFile cached = new CachedFile(this, cache, path, file);

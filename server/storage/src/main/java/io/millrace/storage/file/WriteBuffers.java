@@ -1,9 +1,13 @@
 package io.millrace.storage.file;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Disk;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// The memory outside the heap in which appended bytes wait to be written to their segments. All
@@ -13,6 +17,12 @@ public final class WriteBuffers {
 
   private static final int CHUNKS_PER_SLAB = 16;
 
+  private static final int STAGING_BYTES = 1 << 20;
+  private static final int MAX_STAGING_BUFFERS = 16;
+  private static final int HEAP_STAGING_BYTES = 64 << 10;
+
+  private final Deque<ByteBuffer> staging = new ConcurrentLinkedDeque<>();
+  private final AtomicInteger stagingCount = new AtomicInteger();
   private final ReentrantLock lock = new ReentrantLock();
 
   /// The most recently used chunk is reused first, because it is likely to be in a CPU cache.
@@ -44,6 +54,37 @@ public final class WriteBuffers {
   /// Whether three quarters are in use, so that bytes should be written before they are due.
   public boolean isScarce() {
     return taken > maxChunks - maxChunks / 4;
+  }
+
+  /// Whether half is free, so that written bytes may stay for readers.
+  public boolean isAmple() {
+    return taken <= maxChunks / 2;
+  }
+
+  /// Allocates memory that direct IO accepts.
+  public static ByteBuffer aligned(int size) {
+    return ByteBuffer.allocateDirect(size + 2 * Disk.DIRECT_BLOCK_BYTES)
+        .alignedSlice(Disk.DIRECT_BLOCK_BYTES)
+        .slice(0, size);
+  }
+
+  /// Returns a buffer of whole blocks for one read or write of a file. If many are in progress, it
+  /// is on the heap, and the JDK copies it again.
+  public ByteBuffer takeStaging() {
+    ByteBuffer used = staging.poll();
+    if (used != null) {
+      return used;
+    }
+    return stagingCount.getAndUpdate(count -> Math.min(count + 1, MAX_STAGING_BUFFERS))
+            < MAX_STAGING_BUFFERS
+        ? aligned(STAGING_BYTES)
+        : ByteBuffer.allocate(HEAP_STAGING_BYTES);
+  }
+
+  public void releaseStaging(ByteBuffer buffer) {
+    if (buffer.isDirect()) {
+      staging.push(buffer);
+    }
   }
 
   /// Adds `count` chunks to `chunks`. Returns false, and adds none, if the limit does not allow it.
@@ -100,6 +141,9 @@ public final class WriteBuffers {
     try {
       if (!wasUsed && taken == 0) {
         free.clear();
+        while (staging.poll() != null) {
+          stagingCount.decrementAndGet();
+        }
         allocated = 0;
       }
       wasUsed = false;

@@ -1,23 +1,24 @@
 package io.millrace.storage.flush;
 
-import java.io.IOException;
-import java.util.Optional;
+import io.millrace.storage.segment.LogSegments;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 
-/// A log as the [Flusher] of its directory sees it. It reports the data to flush, and is notified
-/// when that data is durable.
+/// A log as the [Flusher] of its directory sees it.
 public interface FlushedLog {
-  /// Returns the data to flush now; empty if there is none.
-  ///
-  /// @param inSegments whether data that is durable only in the journal must be flushed too
-  Optional<Unflushed> beginFlush(boolean inSegments) throws IOException;
+  /// Runs a step under the lock of the log. A round that goes as planned takes none.
+  <T> T locked(BiFunction<FlushSteps, LogSegments, T> step);
 
-  /// Called when `flushed` is durable. The log notifies its waiters.
-  ///
-  /// @param inSegments true if the segments were forced, false if the data went to the journal
-  void endFlush(Unflushed flushed, boolean inSegments);
+  /// Notifies the log that its flush point has advanced. Called without its lock.
+  void onFlushed();
 
-  /// Called when the flush of `unflushed` has failed. Returns true if the failure is harmless,
-  /// because one of the segments was deleted or truncated meanwhile. The current segments are then
-  /// flushed next.
-  boolean abandonFlush(Unflushed unflushed);
+  /// Like [#locked], without a result.
+  default void change(BiConsumer<FlushSteps, LogSegments> step) {
+    var _ =
+        locked(
+            (flush, segments) -> {
+              step.accept(flush, segments);
+              return true;
+            });
+  }
 }

@@ -86,7 +86,53 @@ public record FrameSummary(
     return new FrameSummary(sequence, generation, file, position, lastInvalidation, items);
   }
 
-  /// Builds the summary of each frame, and keeps those of the last frames, the newest first.
+  /// The items of a frame that is being built.
+  static final class Items {
+    private final CRC32C crc = new CRC32C();
+    private ByteBuffer bytes = ByteBuffer.allocate(0);
+
+    void clear() {
+      bytes.clear();
+    }
+
+    /// The size of the frame's summary.
+    int summaryBytes() {
+      return HEADER_BYTES + bytes.position();
+    }
+
+    /// Adds the entry that begins at `start`, and whose data begins at the frame's position. Moves
+    /// that position past the data.
+    void add(ByteBuffer frame, int start, int size, long nextOffset) {
+      int headerBytes = frame.position() - start;
+      bytes = withRoom(bytes, headerBytes + ITEM_SUFFIX_BYTES);
+      bytes
+          .put(bytes.position(), frame, start, headerBytes)
+          .position(bytes.position() + headerBytes);
+      crc.reset();
+      crc.update(frame.limit(frame.position() + size));
+      frame.limit(frame.capacity());
+      bytes.putLong(nextOffset).putInt((int) crc.getValue());
+    }
+
+    long[] nextOffsets(int count) {
+      ByteBuffer in = bytes.duplicate().flip();
+      long[] offsets = new long[count];
+      for (int i = 0; i < count; i++) {
+        var _ = JournalFrame.Place.read(in);
+        offsets[i] = in.getLong(in.position());
+        in.position(in.position() + ITEM_SUFFIX_BYTES);
+      }
+      return offsets;
+    }
+  }
+
+  private static ByteBuffer withRoom(ByteBuffer buffer, int bytes) {
+    return buffer.remaining() >= bytes
+        ? buffer
+        : ByteBuffer.allocate(2 * (buffer.position() + bytes)).put(buffer.flip());
+  }
+
+  /// Keeps the summaries of the last frames, the newest first.
   static final class History {
     private ByteBuffer written = ByteBuffer.allocate(0);
     private ByteBuffer next = ByteBuffer.allocate(0);
@@ -101,25 +147,16 @@ public record FrameSummary(
       return written.hasRemaining() ? CHECKED_FROM + written.getInt(0) : 0;
     }
 
-    /// The size of the summary of the frame that is being built.
-    int pendingBytes() {
-      return next.position();
-    }
-
-    void begin() {
-      next.clear();
-      reserve(HEADER_BYTES);
-      next.position(HEADER_BYTES);
-    }
-
-    void add(ByteBuffer entryHeader, long nextOffset, ByteBuffer data) {
-      reserve(entryHeader.remaining() + ITEM_SUFFIX_BYTES);
-      next.put(entryHeader).putLong(nextOffset).putInt(checksumOf(data));
-    }
-
-    /// Completes the summary of a frame that was written.
+    /// Adds the summary of a frame that was written.
     void commit(
-        long sequence, long checkpointGeneration, int file, int position, long lastInvalidation) {
+        Items items,
+        long sequence,
+        long checkpointGeneration,
+        int file,
+        int position,
+        long lastInvalidation) {
+      next = withRoom(next.clear(), items.summaryBytes() + Disk.DIRECT_BLOCK_BYTES);
+      next.position(HEADER_BYTES).put(items.bytes.duplicate().flip());
       int size = next.position() - CHECKED_FROM;
       next.putInt(0, size)
           .putLong(CHECKED_FROM, sequence)
@@ -130,16 +167,10 @@ public record FrameSummary(
       next.putInt(4, checksumOf(next.slice(CHECKED_FROM, size)));
       // Older summaries only fill the padding of a frame, which is shorter than a block.
       int older = Math.min(written.limit(), Disk.DIRECT_BLOCK_BYTES);
-      reserve(older);
+
       ByteBuffer spare = written;
       written = next.put(spare.slice(0, older)).flip();
       next = spare;
-    }
-
-    private void reserve(int bytes) {
-      if (next.remaining() < bytes) {
-        next = ByteBuffer.allocate(2 * (next.position() + bytes)).put(next.flip());
-      }
     }
   }
 }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Entropy;
+import io.millrace.storage.file.WriteBuffers;
 import io.millrace.storage.recovery.JournalReplay;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,14 +43,14 @@ public final class Journal {
   /// A smaller file is not padded to blocks, which would fill it with a few frames.
   private static final int MIN_ALIGNED_FILE_BYTES = 64 << 10;
 
-  private static final ByteBuffer ZEROS =
-      JournalFrame.aligned(256 << 10, Disk.DIRECT_BLOCK_BYTES).asReadOnlyBuffer();
+  private static final ByteBuffer ZEROS = WriteBuffers.aligned(256 << 10).asReadOnlyBuffer();
 
   /// The maximum size of one write.
   private static final int MAX_FRAME_BYTES = 2 << 20;
 
   private final Disk disk;
   private final Entropy entropy;
+  private final JournalPlace place;
   private final Path directory;
   private final int blockBytes;
   private final int fileBytes;
@@ -66,8 +67,12 @@ public final class Journal {
   @GuardedBy("lock")
   private int current;
 
+  /// The frame for invalidations; null until the files are created.
   @GuardedBy("lock")
   private @Nullable JournalFrame frame;
+
+  @GuardedBy("lock")
+  private long id;
 
   @GuardedBy("lock")
   private long sequence;
@@ -123,6 +128,16 @@ public final class Journal {
       }
     }
 
+    /// Writes zeros in steps, so that no force of the other file has to wait for all of them.
+    void erase(long from, long to) throws IOException {
+      for (long next = from; next < to; next += GROWTH) {
+        if (next > from) {
+          file.force();
+        }
+        zero(next, Math.min(to, next + GROWTH));
+      }
+    }
+
     /// Ensures space for `bytes` more, and grows by a large step if there is none.
     void makeRoom(int bytes, int fileBytes) throws IOException {
       long end = position + bytes;
@@ -145,12 +160,13 @@ public final class Journal {
   public Journal(
       Disk disk,
       Entropy entropy,
-      Path directory,
+      JournalPlace place,
       int fileBytes,
       LongSupplier checkpointGeneration) {
     this.disk = disk;
     this.entropy = entropy;
-    this.directory = directory;
+    this.place = place;
+    this.directory = place.directory();
     this.blockBytes = fileBytes < MIN_ALIGNED_FILE_BYTES ? 1 : Disk.DIRECT_BLOCK_BYTES;
     this.fileBytes = wholeBlocks(fileBytes);
     this.frameBytes = wholeBlocks(Math.min(MAX_FRAME_BYTES, fileBytes / 4));
@@ -162,9 +178,13 @@ public final class Journal {
     return bytes - bytes % blockBytes;
   }
 
-  /// The maximum size of a frame.
-  int maxBytes() {
-    return frameBytes;
+  /// The most data that one entry may have.
+  int maxEntryBytes() {
+    return JournalFrame.maxEntryBytes(frameBytes);
+  }
+
+  JournalFrame newFrame() {
+    return new JournalFrame(frameBytes, blockBytes);
   }
 
   /// Whether the current file has space for another frame. If not, [#turn] has to come first.
@@ -193,11 +213,7 @@ public final class Journal {
       if (other().isLive) {
         throw broken("the file to be overwritten has records that may not be in their segments");
       }
-      if (full.used > full.position) {
-        // Under constant load nothing else would overwrite the end of the last pass.
-        full.zero(full.position, full.used);
-        full.used = full.position;
-      }
+
       List<FlushedLog> logs = List.copyOf(full.logs);
       full.logs.clear();
       current = (current + 1) % FILES;
@@ -234,6 +250,9 @@ public final class Journal {
     }
     known.releaseBefore(firstLive);
     half.zero(0, Math.min(half.used, Disk.DIRECT_BLOCK_BYTES));
+    // Under constant load nothing else would overwrite the end of the pass before.
+    half.erase(half.position, half.used);
+    half.used = half.position;
     half.file.force();
     lock.lock();
     try {
@@ -273,36 +292,36 @@ public final class Journal {
       half.file.truncate(needed);
       half.size = needed;
     }
-    half.zero(0, Math.min(half.used, half.size));
+    half.erase(0, Math.min(half.used, half.size));
     half.file.force();
     half.used = 0;
   }
 
-  /// Makes the tails of logs durable. Returns the flushes that were written: the others did not
-  /// fit, or their logs were truncated or closed meanwhile. Throws a [DiskFullException], leaving
-  /// the journal unchanged, if it must grow and cannot.
-  public List<Flush> write(List<Flush> flushes) throws IOException {
+  /// Makes a round durable, except for the flushes that it marks as dropped. Throws a
+  /// [DiskFullException], leaving the journal unchanged, if it must grow and cannot.
+  void write(Round round) throws IOException {
     lock.lock();
     try {
-      JournalFrame next = open();
-      List<Flush> written = new ArrayList<>(flushes.size());
-      for (Flush flush : flushes) {
-        if (next.put(flush.unflushed())) {
-          written.add(flush);
+      // Under the lock, so that no entry follows its own invalidation.
+      int dropped = 0;
+      for (Flush flush : round.flushes) {
+        flush.isDropped = !flush.isReplayable();
+        dropped += flush.isDropped ? 1 : 0;
+      }
+      if (dropped == round.flushes.size()) {
+        return;
+      } else if (dropped > 0) {
+        round.frame.removeDropped();
+      }
+      var _ = open();
+      int summaryBytes = wholeBlocks(round.frame.items().summaryBytes() + blockBytes - 1);
+      Half half = append(round.frame, history.newestBytes(), spareBytes + summaryBytes);
+      for (Flush flush : round.flushes) {
+        if (!flush.isDropped && flush.term.tryEnter(firstInCurrent)) {
+          half.logs.add(flush.log);
+          half.directories.add(flush.directory);
         }
       }
-      if (!written.isEmpty()) {
-        Half half =
-            append(
-                next,
-                history.newestBytes(),
-                spareBytes + wholeBlocks(history.pendingBytes() + blockBytes - 1));
-        for (Flush flush : written) {
-          half.logs.add(flush.log());
-          half.directories.add(flush.unflushed().directory());
-        }
-      }
-      return written;
     } finally {
       lock.unlock();
     }
@@ -351,7 +370,7 @@ public final class Journal {
   private JournalFrame open() throws IOException {
     JournalFrame known = frame;
     if (known == null) {
-      long id = entropy.nextLong() | 1; // never NO_ID
+      id = entropy.nextLong() | 1; // never NO_ID
       try {
         for (int i = 0; i < FILES; i++) {
           halves.add(
@@ -363,12 +382,13 @@ public final class Journal {
         }
         head = JournalHead.open(disk, directory, id);
         head.releaseBefore(firstInCurrent);
+        disk.forceDirectory(directory);
+        place.mark(disk, id);
       } catch (DiskFullException e) {
         delete();
         throw e;
       }
-      disk.forceDirectory(directory);
-      known = new JournalFrame(frameBytes, blockBytes, id, history);
+      known = newFrame();
       frame = known;
     }
     known.clear();
@@ -383,13 +403,13 @@ public final class Journal {
   @GuardedBy("lock")
   private Half append(JournalFrame next, int summaryBytes, int roomBytes) throws IOException {
     long generation = checkpointGeneration.getAsLong();
-    ByteBuffer bytes = next.finish(sequence + 1, generation, summaryBytes);
+    ByteBuffer bytes = next.finish(id, sequence + 1, generation, history.bytes(), summaryBytes);
     Half half = halves.get(current);
     half.makeRoom(bytes.remaining() + roomBytes, fileBytes);
     int position = Math.toIntExact(half.position);
     half.append(bytes);
     sequence++;
-    history.commit(sequence, generation, current, position, lastInvalidation);
+    history.commit(next.items(), sequence, generation, current, position, lastInvalidation);
     Objects.requireNonNull(head).note(history.bytes());
     return half;
   }
@@ -413,6 +433,7 @@ public final class Journal {
         // After a turn, the current file is the older one until its first frame is written.
         int older = halves.get(current).position == 0 ? current : (current + 1) % FILES;
         halves.clear();
+        place.unmark(disk);
         delete(disk, directory, older);
       }
     } finally {

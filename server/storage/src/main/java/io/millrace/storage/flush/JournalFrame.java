@@ -2,7 +2,9 @@ package io.millrace.storage.flush;
 
 import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
-import io.millrace.storage.segment.Segment;
+import io.millrace.storage.checkpoint.FlushPoint;
+import io.millrace.storage.file.WriteBuffers;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -42,59 +44,94 @@ public final class JournalFrame {
   /// Above the size of any frame. It keeps a damaged size from filling the heap.
   private static final int MAX_READ_BYTES = 16 << 20;
 
+  private static final int MAX_NAME_BYTES = 300;
   private static final int INITIAL_BYTES = 64 << 10;
   private static final byte[] PADDING = new byte[Disk.DIRECT_BLOCK_BYTES];
-  private static final ByteBuffer NO_NAME = ByteBuffer.allocate(0);
+  private static final byte[] NO_NAME = {};
+  private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
   private final int capacity;
   private final int blockBytes;
-  private final long journalId;
-  private final FrameSummary.History history;
+  private final FrameSummary.Items items = new FrameSummary.Items();
+
+  /// The flush that each entry with data belongs to.
+  private final List<Flush> owners = new ArrayList<>();
+
   private ByteBuffer buffer;
 
   /// A frame of at most `capacity` bytes, which is a multiple of `blockBytes`, and summaries.
-  JournalFrame(int capacity, int blockBytes, long journalId, FrameSummary.History history) {
+  JournalFrame(int capacity, int blockBytes) {
     this.capacity = capacity;
     this.blockBytes = blockBytes;
-    this.journalId = journalId;
-    this.history = history;
-    this.buffer = aligned(Math.min(capacity, INITIAL_BYTES), blockBytes);
+    this.buffer = WriteBuffers.aligned(Math.min(capacity, INITIAL_BYTES));
+    clear();
   }
 
-  /// Allocates memory that direct IO accepts.
-  static ByteBuffer aligned(int size, int blockBytes) {
-    return ByteBuffer.allocateDirect(size + 2 * blockBytes).alignedSlice(blockBytes).slice(0, size);
+  static byte[] nameOf(Path directory) {
+    return String.valueOf(directory.getFileName()).getBytes(StandardCharsets.UTF_8);
   }
 
-  public static ByteBuffer nameOf(Path directory) {
-    return ByteBuffer.wrap(
-        String.valueOf(directory.getFileName()).getBytes(StandardCharsets.UTF_8));
+  /// The most data that an entry of an empty frame has space for, whatever the name of its log.
+  static int maxEntryBytes(int capacity) {
+    return capacity - PREFIX_BYTES - 2 * ENTRY_BYTES - MAX_NAME_BYTES;
   }
 
   void clear() {
     buffer.clear().position(HEADER_BYTES);
-    putEntry(NO_NAME, journalId, 0, 0);
-    history.begin();
+    putEntry(NO_NAME, NO_ID, 0, 0);
+    items.clear();
+    owners.clear();
   }
 
-  /// Adds the unflushed data of a log. Returns false if it does not fit, or if the log was
-  /// truncated or closed meanwhile.
-  boolean put(Unflushed end) {
-    int start = buffer.position();
-    int size = end.sizeInBytes();
-    Segment segment = end.end().segment();
-    if (end.term().isOver() || segment.isReplaced() || !tryReserve(end.name().remaining() + size)) {
+  int size() {
+    return buffer.position();
+  }
+
+  FrameSummary.Items items() {
+    return items;
+  }
+
+  /// Adds the bytes from the end of a flush up to `end`. Returns false if they do not fit.
+  ///
+  /// @param bytes null to read them from the segment
+  boolean put(Flush flush, byte[] name, FlushPoint end, @Nullable ByteBuffer bytes)
+      throws IOException {
+    int position = flush.end.position();
+    int size = end.position() - position;
+    if (!tryReserve(name.length + size)) {
       return false;
     }
-    int position = end.begin().position();
-    putEntry(end.name(), segment.baseOffset(), position, size);
-    int data = buffer.position();
-    if (read(segment, position, size)) {
-      history.add(buffer.slice(start, data - start), end.end().offset(), buffer.slice(data, size));
-      return true;
+    int start = buffer.position();
+    int data = start + ENTRY_BYTES + name.length;
+    if (bytes != null) {
+      buffer.put(data, bytes, bytes.position(), size);
+    } else if (!end.segment().file().readFully(buffer.slice(data, size), position)) {
+      throw new EOFException(end.segment() + " ends before byte " + end.position());
     }
-    buffer.position(start);
-    return false;
+    putEntry(name, end.segment().baseOffset(), position, size);
+    items.add(buffer, start, size, end.offset());
+    owners.add(flush);
+    return true;
+  }
+
+  /// Removes the entries of the flushes that are dropped.
+  void removeDropped() {
+    ByteBuffer old = ByteBuffer.allocate(size()).put(0, buffer, 0, size()).position(PREFIX_BYTES);
+    List<Flush> all = List.copyOf(owners);
+    long[] nextOffsets = items.nextOffsets(all.size());
+    clear();
+    for (int i = 0; i < all.size(); i++) {
+      int from = old.position();
+      int size = Place.read(old).size();
+      int headerBytes = old.position() - from;
+      if (!all.get(i).isDropped) {
+        int start = buffer.position();
+        buffer.put(start, old, from, headerBytes + size).position(start + headerBytes);
+        items.add(buffer, start, size, nextOffsets[i]);
+        owners.add(all.get(i));
+      }
+      old.position(old.position() + size);
+    }
   }
 
   /// Makes space for an entry with `bytes` of name and data, and for the padding entry.
@@ -110,18 +147,7 @@ public final class JournalFrame {
   private void grow(int needed) {
     if (needed > buffer.capacity()) {
       int step = Math.min(Integer.highestOneBit(needed), capacity / 4);
-      buffer = aligned(needed + step, blockBytes).put(buffer.flip());
-    }
-  }
-
-  private boolean read(Segment segment, int position, int size) {
-    buffer.limit(buffer.position() + size);
-    try {
-      return segment.file().readFully(buffer, position);
-    } catch (IOException e) {
-      return false; // forcing the segment hits the same error, and handles it
-    } finally {
-      buffer.limit(buffer.capacity());
+      buffer = WriteBuffers.aligned(needed + step).put(buffer.flip());
     }
   }
 
@@ -129,25 +155,28 @@ public final class JournalFrame {
   void putForgotten(Path directory, long end) {
     int start = buffer.position();
     putEntry(nameOf(directory), end, 0, FORGOTTEN);
-    history.add(buffer.slice(start, buffer.position() - start), 0, NO_NAME);
+    items.add(buffer, start, 0, 0);
   }
 
-  private void putEntry(ByteBuffer name, long baseOffset, int position, int size) {
-    int length = name.remaining();
-    buffer.putShort((short) length);
-    buffer.put(buffer.position(), name, 0, length).position(buffer.position() + length);
+  private void putEntry(byte[] name, long baseOffset, int position, int size) {
+    buffer.putShort((short) name.length).put(name);
     buffer.putLong(baseOffset).putInt(position).putInt(size);
   }
 
   /// The whole frame, to be written.
   ///
   /// @param summaryBytes the least number of bytes of the earlier frames' summaries to include
-  ByteBuffer finish(long sequence, long checkpointGeneration, int summaryBytes) {
+  ByteBuffer finish(
+      long journalId,
+      long sequence,
+      long checkpointGeneration,
+      ByteBuffer summaries,
+      int summaryBytes) {
     int unpadded = buffer.position() + ENTRY_BYTES + summaryBytes;
     int size = summaryBytes + Math.floorMod(-unpadded, blockBytes);
     grow(buffer.position() + ENTRY_BYTES + size);
     putEntry(NO_NAME, 0, 0, size);
-    ByteBuffer summaries = history.bytes();
+
     int taken = Math.min(size, summaries.limit());
     buffer.put(summaries.limit(taken)).put(PADDING, 0, size - taken);
     int end = buffer.position();
@@ -155,7 +184,8 @@ public final class JournalFrame {
         .putInt(0, MAGIC)
         .putInt(8, end - HEADER_BYTES)
         .putLong(12, sequence)
-        .putLong(20, checkpointGeneration);
+        .putLong(20, checkpointGeneration)
+        .putLong(HEADER_BYTES + 2, journalId);
     buffer.putInt(4, checksum(buffer, end));
     return buffer.flip();
   }
@@ -238,7 +268,7 @@ public final class JournalFrame {
     }
     ByteBuffer in = bytes.slice(HEADER_BYTES, (int) header.sizeInBytes() - HEADER_BYTES);
     List<Entry> entries = new ArrayList<>();
-    ByteBuffer padding = NO_NAME;
+    ByteBuffer padding = NO_BYTES;
     try {
       while (in.hasRemaining()) {
         Place place = Place.read(in);

@@ -1,8 +1,9 @@
 package io.millrace.storage.flush;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Clock;
 import io.millrace.host.DiskFullException;
-import io.millrace.host.Tasks;
+import io.millrace.host.Host;
 import io.millrace.storage.file.Helpers;
 import io.millrace.storage.health.DirectoryHealth;
 import java.io.IOException;
@@ -18,13 +19,17 @@ import org.jspecify.annotations.Nullable;
 /// records in the file that was left. Only then is that file released, and may be overwritten.
 final class JournalRecycling {
   /// The maximum number of tasks that force segments whose data is already in the journal.
-  private static final int MAX_HELPERS = 3;
+  private static final int MAX_HELPERS = 8;
+
+  /// The time that is planned for forcing one log, which is twice that on a network volume.
+  private static final long FORCE_NANOS = 4_000_000;
 
   /// Forces all data of a log in its segments.
   interface Forcing {
     void force(FlushedLog log) throws IOException;
   }
 
+  private final Clock clock;
   private final Journal journal;
   private final DirectoryHealth health;
   private final Forcing forcing;
@@ -36,6 +41,9 @@ final class JournalRecycling {
   @GuardedBy("lock")
   private Helpers.@Nullable Work settling;
 
+  @GuardedBy("lock")
+  private long turnNanos;
+
   /// Whether a full file has caused a turn since the last call of [#tryErase].
   @GuardedBy("lock")
   private boolean hasFilled;
@@ -45,11 +53,13 @@ final class JournalRecycling {
 
   private volatile boolean isOtherReleased = true;
 
-  JournalRecycling(Journal journal, Tasks tasks, DirectoryHealth health, Forcing forcing) {
+  JournalRecycling(Journal journal, Host host, DirectoryHealth health, Forcing forcing) {
+    this.clock = host.clock();
+    this.turnNanos = clock.nanos();
     this.journal = journal;
     this.health = health;
     this.forcing = forcing;
-    this.helpers = new Helpers(tasks, "log-settler-", health.failure()::happen);
+    this.helpers = new Helpers(host.tasks(), "log-settler-", health.failure()::happen);
   }
 
   /// Returns whether the journal has space for a frame, after a turn if necessary. If the other
@@ -89,7 +99,12 @@ final class JournalRecycling {
     for (FlushedLog log : logs) {
       jobs.add(() -> settleLog(log, left));
     }
-    settling = helpers.begin(jobs, MAX_HELPERS);
+    // A round waits behind all forces in progress, so there are only as many as end before the next
+    // turn.
+    long passNanos = Math.max(1, clock.nanos() - turnNanos);
+    turnNanos += passNanos;
+    settling =
+        helpers.begin(jobs, Math.clamp(1 + logs.size() * FORCE_NANOS / passNanos, 1, MAX_HELPERS));
   }
 
   private void settleLog(FlushedLog log, AtomicInteger left) throws IOException {

@@ -17,24 +17,39 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Tracks how far a log is on stable storage, and whether it is queued for a flush. Part of
-/// [LogState].
-public final class LogFlush {
+/// Tracks how far a log is on stable storage, and sends its appends there: through a [Round] of the
+/// journal, or through the [SegmentForcer]. Part of [LogState], and used under its lock.
+public final class LogFlush implements FlushSteps {
+  /// A log that needs no flush is forced after this many bytes, so that its roll has little to
+  /// write.
+  private static final int MAX_UNFORCED_BYTES = 8 << 20;
+
   private final Clock clock;
   private final Flusher flusher;
   private final FlushedLog log;
   private final Path path;
-  private final ByteBuffer name;
+  private final byte[] name;
+  private final DirectoryLoad.Share load;
 
-  /// The point up to which the log is durable. Read without the lock.
-  private volatile FlushPoint point;
+  /// Has the point up to which the log is durable. Read without the lock.
+  private volatile FlushTerm term;
 
-  /// The point up to which the segments are forced. The data from here to `point` is in the
-  /// journal.
+  /// The point up to which the segments are forced. The durable data after it is in the journal.
   private FlushPoint forced;
 
-  /// Whether the log waits in the flusher's queue.
-  private boolean isQueued;
+  /// Ends at the point up to which the log is durable or in a round.
+  private Flush last;
+
+  /// Whether the log waits for the forcer, and for space in a round. Meanwhile it adds to no round.
+  private boolean awaitsForce;
+
+  private boolean awaitsRound;
+
+  /// Whether a flush was requested during such a wait.
+  private boolean isRequested;
+
+  /// Whether the next flush must not use the journal.
+  private boolean needsForce;
 
   /// Whether the name of the log's directory is not durable yet. The first flush makes it durable.
   private boolean isDirectoryNew;
@@ -48,7 +63,6 @@ public final class LogFlush {
   private boolean isOver;
 
   private int truncations;
-  private FlushTerm term = new FlushTerm();
 
   public LogFlush(
       Clock clock,
@@ -63,12 +77,18 @@ public final class LogFlush {
     this.path = path;
     this.name = JournalFrame.nameOf(path);
     this.isDirectoryNew = isDirectoryNew;
-    this.point = FlushPoint.atEndOf(active);
-    this.forced = point;
+    this.load = flusher.load().new Share();
+    beginTerm(active);
+  }
+
+  private void beginTerm(Segment active) {
+    forced = FlushPoint.atEndOf(active);
+    term = new FlushTerm(forced);
+    last = new Flush(log, path, term, forced);
   }
 
   public FlushPoint point() {
-    return point;
+    return term.point();
   }
 
   /// The number of times the log was truncated.
@@ -82,50 +102,120 @@ public final class LogFlush {
     return config.flushing().durability() == Durability.FSYNC ? flusher.writeBehind() : null;
   }
 
-  /// Queues the log if its configuration requires a flush now.
-  public void requestIfDue(LogConfig config, long endOffset) {
-    if (isQueued) {
-      return;
+  /// See [DirectoryLoad.Share#prefersDirectIo].
+  public boolean prefersDirectIo() {
+    return load.prefersDirectIo();
+  }
+
+  /// Flushes the batches that were just appended, if the configuration requires it. The caller
+  /// calls [#wake] soon.
+  public void noteAppended(LogConfig config, Segment active, ByteBuffer batches, long nowNanos) {
+    load.noteAppended(batches.remaining(), nowNanos);
+    requestIfDue(config, active, batches);
+  }
+
+  /// Starts the round with the appended batches.
+  public void wake() {
+    if (awaitsRound || last.end.isAfter(point())) {
+      flusher.wake();
     }
-    long unflushed = endOffset - point.offset();
-    if (config.flushing().durability() == Durability.FSYNC
-        ? unflushed > 0
-        : unflushed >= config.flushing().messages()) {
-      request();
-    } else if (config.flushing().ms() != Long.MAX_VALUE && unflushed > 0 && !isAging) {
+  }
+
+  /// Flushes the log if its configuration requires that now.
+  public void requestIfDue(LogConfig config, Segment active) {
+    requestIfDue(config, active, null);
+    wake();
+  }
+
+  private void requestIfDue(LogConfig config, Segment active, @Nullable ByteBuffer appended) {
+    long unflushed = active.nextOffset(active.end()) - last.end.offset();
+    LogConfig.Flushing rules = config.flushing();
+    if (rules.durability() == Durability.FSYNC
+        || unflushed >= rules.messages()
+        || (!awaitsForce && active.sizeInBytes() - last.end.position() > MAX_UNFORCED_BYTES)) {
+      send(active, appended);
+    } else if (rules.ms() != Long.MAX_VALUE && unflushed > 0 && !isAging) {
       isAging = true;
       unflushedSinceNanos = clock.nanos();
     }
   }
 
-  /// Queues the log.
-  public void request() {
-    if (!isQueued) {
-      isQueued = true;
-      flusher.enqueue(log);
-    }
+  /// Flushes the log up to the end of its active segment.
+  public void request(Segment active) {
+    send(active, null);
+    wake();
   }
 
-  /// Queues the log if `flush.ms` have passed since an append.
-  public void requestIfOld(LogConfig config) {
+  /// Flushes the log if `flush.ms` have passed since an append.
+  public void requestIfOld(LogConfig config, Segment active) {
     long ageNanos = clock.nanos() - unflushedSinceNanos;
     if (isAging && ageNanos >= TimeUnit.MILLISECONDS.toNanos(config.flushing().ms())) {
-      request();
+      request(active);
     }
   }
 
-  /// Begins a flush. Returns the data of these segments that is not durable; empty if there is
-  /// none.
-  ///
-  /// @param inSegments whether data that is only in the journal counts as not durable. If false,
-  ///   the flusher has dequeued the log
-  public Optional<Unflushed> begin(LogSegments segments, boolean inSegments) {
-    isQueued &= inSegments;
+  /// @param appended the last bytes of the segment, if they are at hand
+  private void send(Segment active, @Nullable ByteBuffer appended) {
     isAging = false;
+    isRequested = awaitsForce || awaitsRound;
+    boolean isSameSegment = last.end.segment() == active;
+    int size = active.sizeInBytes() - last.end.position();
+    if (isRequested || isOver || (isSameSegment && size == 0 && !needsForce)) {
+      return;
+    }
+    boolean suitsJournal =
+        isSameSegment
+            && !isDirectoryNew
+            && active.isNameDurable()
+            && size <= flusher.maxEntryBytes();
+    if (needsForce
+        || !suitsJournal
+        || load.bypassesJournal()
+        || !tryAddToRound(
+            active, appended != null && appended.remaining() == size ? appended : null)) {
+      needsForce = false;
+      awaitsForce = true;
+      flusher.forcer().enqueue(log);
+    }
+  }
+
+  private boolean tryAddToRound(Segment active, @Nullable ByteBuffer bytes) {
+    try {
+      Flush added = flusher.queue().add(last, name, FlushPoint.atEndOf(active), bytes);
+      awaitsRound = added == null;
+      last = added == null ? last : added;
+      return true;
+    } catch (IOException e) {
+      return false; // Forcing the segment hits the same error, and handles it.
+    }
+  }
+
+  @Override
+  public void resumeAfterRound(LogSegments segments) {
+    awaitsRound = false;
+    request(segments.active());
+  }
+
+  @Override
+  public void resumeAfterForce(LogSegments segments) {
+    awaitsForce = false;
+    if (isRequested) {
+      request(segments.active());
+    }
+  }
+
+  @Override
+  public void forceInstead(Flush dropped, LogSegments segments) {
+    if (dropped.term == term && dropped.end.isAfter(point())) {
+      needsForce = true;
+      request(segments.active());
+    }
+  }
+
+  @Override
+  public Optional<Unflushed> beginForce(LogSegments segments) {
     FlushPoint end = FlushPoint.atEndOf(segments.active());
-    FlushPoint known = inSegments ? forced : point;
-    boolean isAllDurable = end.segment() == known.segment() && end.position() == known.position();
-    if (isAllDurable || isOver) {
+    if (isOver || (end.segment() == forced.segment() && end.position() == forced.position())) {
       return Optional.empty();
     }
     List<Segment> unflushed = new ArrayList<>(2);
@@ -139,34 +229,15 @@ public final class LogFlush {
       hasNewFiles |= !segment.isNameDurable();
     }
     return Optional.of(
-        new Unflushed(
-            path, isDirectoryNew, hasNewFiles, unflushed.reversed(), point, end, name, term));
+        new Unflushed(path, isDirectoryNew, hasNewFiles, unflushed.reversed(), end, term));
   }
 
-  /// Ends a successful flush: moves the flush point. Returns whether it has advanced.
-  ///
-  /// @param inSegments true if the segments were forced, false if the data went to the journal
-  public boolean end(Unflushed flushed, boolean inSegments) {
+  @Override
+  public boolean endForce(Unflushed flushed) {
     FlushPoint end = flushed.end();
     if (flushed.term() != term || end.segment().isReplaced()) {
       return false;
     }
-    if (inSegments) {
-      noteForced(flushed);
-    }
-    if (isAfter(forced, point) && isAfter(forced, end)) {
-      throw new IllegalStateException(
-          "%s is forced up to offset %d, but durable only up to %d"
-              .formatted(path, forced.offset(), point.offset()));
-    }
-    if (!isAfter(end, point)) {
-      return false;
-    }
-    point = end;
-    return true;
-  }
-
-  private void noteForced(Unflushed flushed) {
     isDirectoryNew = false;
     for (Segment segment : flushed.segments()) {
       segment.markNameDurable();
@@ -174,30 +245,18 @@ public final class LogFlush {
         segment.markDurable();
       }
     }
-    if (isAfter(flushed.end(), forced)) {
-      forced = flushed.end();
+    if (end.isAfter(forced)) {
+      forced = end;
     }
+    if (end.isAfter(last.end)) {
+      last = new Flush(log, path, term, end);
+    }
+    return term.advance(end);
   }
 
-  /// Whether a point comes after another. The beginning of a segment comes after the end of the one
-  /// before it, although both have the same offset.
-  private static boolean isAfter(FlushPoint point, FlushPoint other) {
-    return point.offset() > other.offset()
-        || (point.offset() == other.offset()
-            && point.segment().baseOffset() > other.segment().baseOffset());
-  }
-
-  /// Ends a failed flush. Returns true if the failure is harmless, because the log no longer has
-  /// the same segments. Their replacements are then flushed next.
-  public boolean abandon(Unflushed unflushed, LogSegments segments) {
-    if (isOver) {
-      return true;
-    }
-    if (unflushed.term() == term && segments.containsAll(unflushed.segments())) {
-      return false;
-    }
-    request();
-    return true;
+  @Override
+  public boolean isOutdated(Unflushed unflushed, LogSegments segments) {
+    return isOver || unflushed.term() != term || !segments.containsAll(unflushed.segments());
   }
 
   /// Ends all flushing, because everything is durable or the files are no longer needed. The files
@@ -223,8 +282,6 @@ public final class LogFlush {
   public void noteTruncated(Segment active) {
     truncations++;
     term.end();
-    term = new FlushTerm();
-    point = FlushPoint.atEndOf(active);
-    forced = point;
+    beginTerm(active);
   }
 }

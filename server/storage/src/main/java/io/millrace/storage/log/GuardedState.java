@@ -114,7 +114,7 @@ public final class GuardedState {
             case REPLICATION -> LogAppends.ofLeader(state, batch, nowMs);
           };
       if (!isFlushDeferred) {
-        state.requestFlushIfDue();
+        state.startFlush();
       }
       return result;
     } finally {

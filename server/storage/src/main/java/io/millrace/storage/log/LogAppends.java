@@ -99,7 +99,7 @@ final class LogAppends {
     // No segment holds offsets that far apart. Each restore skips a billion.
     for (batch.wrap(batches); batch.next(); ) {
       state.append(batch.slice(), nowMs);
-      state.requestFlushIfDue();
+      state.startFlush();
     }
     return new AppendResult(firstOffset, nextOffset - 1, -1, state.startOffset(), false);
   }
@@ -113,7 +113,7 @@ final class LogAppends {
     if (ProducerRules.checkMarker(state.producers(), marker, transactionVersion)) {
       // The marker is not written, but the producer's verification still ends.
       state.producers().verifications().end(marker.producerId());
-      state.requestFlushIfDue(); // the caller waits for the whole log
+      state.startFlush(); // the caller waits for the whole log
       long last = state.endOffset() - 1;
       return new AppendResult(last, last, -1, state.startOffset(), true);
     }
@@ -125,7 +125,7 @@ final class LogAppends {
     batch.setBaseOffset(offset);
     batch.setPartitionLeaderEpoch(leaderEpoch);
     AppendResult result = write(state, bytes, offset, -1, nowMs);
-    state.requestFlushIfDue();
+    state.startFlush();
     return result;
   }
 
@@ -144,7 +144,7 @@ final class LogAppends {
     if (nextOffset > end) {
       long first = Math.max(end, nextOffset - Integer.MAX_VALUE);
       state.append(BatchHeader.empty(first, nextOffset - 1, leaderEpoch), nowMs);
-      state.requestFlushIfDue();
+      state.startFlush();
     }
   }
 

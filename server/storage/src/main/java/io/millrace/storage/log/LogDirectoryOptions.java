@@ -3,7 +3,9 @@ package io.millrace.storage.log;
 import io.millrace.host.Disk;
 import io.millrace.storage.file.OpenFiles;
 import io.millrace.storage.file.WriteBuffers;
+import io.millrace.storage.flush.DirectoryLoad;
 import io.millrace.storage.flush.Journal;
+import io.millrace.storage.flush.JournalPlace;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.segment.SegmentBudget;
@@ -21,7 +23,7 @@ import java.util.Optional;
 /// @param producerExpiration `producer.id.expiration.ms`
 /// @param producerCheckInterval `producer.id.expiration.check.interval.ms`
 /// @param limits the bounds on memory, descriptors and the duration of a disk call
-/// @param space the journal size and the disk reserve
+/// @param space the journal, the disk reserve, and the way of writing under load
 public record LogDirectoryOptions(
     int nodeId,
     Optional<String> clusterId,
@@ -32,12 +34,17 @@ public record LogDirectoryOptions(
     Limits limits,
     Space space) {
 
-  /// The disk space that a directory takes for its journal, and the reserve that it leaves free.
+  /// How a directory uses its disk.
   ///
   /// @param journalBytes `log.journal.bytes`: the size of the [Journal], 0 for none, or [#BY_DISK]
   /// @param reserveBytes `disk.reserve.bytes`: the size of the [DiskReserve]; empty for a share of
   ///   the disk
-  public record Space(int journalBytes, Optional<Long> reserveBytes) {
+  /// @param journalRoot `log.journal.dir`; empty if the journal is in the log directory
+  public record Space(
+      int journalBytes,
+      Optional<Long> reserveBytes,
+      Optional<Path> journalRoot,
+      DirectoryLoad.Options load) {
     /// The value of `journalBytes` for a share of the disk.
     public static final int BY_DISK = -1;
 
@@ -47,12 +54,14 @@ public record LogDirectoryOptions(
     private static final int MAX_JOURNAL_BYTES = 512 << 20;
 
     /// Returns the maximum size of the journal of a directory.
-    public int journalBytesOn(Disk disk, Path directory) {
+    public int journalBytesOn(Disk disk, JournalPlace place) {
       try {
         return journalBytes != BY_DISK
             ? journalBytes
             : Math.clamp(
-                disk.space(directory).totalBytes() / 64, MIN_JOURNAL_BYTES, MAX_JOURNAL_BYTES);
+                disk.space(place.directory()).totalBytes() / (place.isApart() ? 16 : 64),
+                MIN_JOURNAL_BYTES,
+                MAX_JOURNAL_BYTES);
       } catch (IOException e) {
         return MIN_JOURNAL_BYTES; // if the disk has failed, the first write detects it
       }
@@ -85,7 +94,7 @@ public record LogDirectoryOptions(
         Duration.ofDays(1),
         Duration.ofMinutes(10),
         new Limits(10_000, Optional.empty(), Duration.ofSeconds(5)),
-        new Space(16 << 20, Optional.empty()));
+        new Space(16 << 20, Optional.empty(), Optional.empty(), DirectoryLoad.Options.DEFAULT));
   }
 
   public LogDirectoryOptions withClusterId(String value) {
@@ -201,11 +210,20 @@ public record LogDirectoryOptions(
   }
 
   public LogDirectoryOptions withJournalBytes(int value) {
-    return withSpace(new Space(value, space.reserveBytes()));
+    return withSpace(new Space(value, space.reserveBytes(), space.journalRoot(), space.load()));
   }
 
   public LogDirectoryOptions withReserveBytes(Optional<Long> value) {
-    return withSpace(new Space(space.journalBytes(), value));
+    return withSpace(new Space(space.journalBytes(), value, space.journalRoot(), space.load()));
+  }
+
+  public LogDirectoryOptions withJournalRoot(Optional<Path> value) {
+    return withSpace(new Space(space.journalBytes(), space.reserveBytes(), value, space.load()));
+  }
+
+  public LogDirectoryOptions withLoad(DirectoryLoad.Options value) {
+    return withSpace(
+        new Space(space.journalBytes(), space.reserveBytes(), space.journalRoot(), value));
   }
 
   private LogDirectoryOptions withSpace(Space value) {

@@ -4,6 +4,7 @@ import io.millrace.host.Clock;
 import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.FlushPoint;
 import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.WriteBuffers;
 import io.millrace.storage.segment.CorruptIndexException;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.LogSegments;
@@ -13,7 +14,6 @@ import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentFile;
 import io.millrace.storage.segment.SegmentScanner;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +32,15 @@ public final class LogReader {
 
   private final LogView log;
   private final Clock clock;
+  private final WriteBuffers buffers;
 
   /// Written without synchronisation: a lost or late entry only costs a lookup.
   private final @Nullable Found[] found = new Found[REMEMBERED];
 
   private int nextFound;
 
-  LogReader(LogView log, Clock clock) {
+  LogReader(LogView log, Clock clock, WriteBuffers buffers) {
+    this.buffers = buffers;
     this.log = log;
     this.clock = clock;
   }
@@ -58,6 +60,10 @@ public final class LogReader {
       int end = positionOf(segment, bound, flushPoint);
       // Otherwise the offset lies in a gap at the end of the segment.
       if (start < end) {
+        if (end - start <= maxBytes) {
+          remember(segment, bound, end); // The reader's next fetch begins there.
+        }
+        log.readers().note(segments, segment, start, clock.nanos());
         boolean goesOn = i + 1 < segments.count() && segments.get(i + 1).baseOffset() < bound;
         long endOffset = goesOn ? segments.get(i + 1).baseOffset() : bound;
         return slice(segment, offset, start, end, endOffset, maxBytes, atLeastOneBatch, goesOn);
@@ -115,37 +121,49 @@ public final class LogReader {
   }
 
   /// Verifies the batches of a range, because they go from the file to the socket unexamined.
-  /// Returns the valid part. Recently written batches are not checked. Throws
+  /// Returns the valid part. Batches that were just written or verified are not checked. Throws
   /// [DamagedBatchException] if even the first batch is invalid.
   private Cut valid(
       Segment segment, Disk.File file, long offset, int start, Cut range, int recentFrom)
       throws IOException {
-    int end = Math.min(start + range.size(), recentFrom);
-    if (end <= start) {
+    int end = start + range.size();
+    long nowNanos = clock.nanos();
+    int from = recentFrom <= start ? end : segment.verified().endFrom(start, nowNanos);
+    if (from >= Math.min(end, recentFrom)) {
       return range;
     }
-    try (Arena arena = Arena.ofConfined()) {
+    ByteBuffer memory = buffers.takeStaging();
+    try {
       SegmentScanner scanner =
           new SegmentScanner(file, end)
               .within(log.epochs(), segment.nextOffset(segment.end()))
-              .offHeap(arena, end - start);
+              .using(memory);
       boolean[] isSparse = {false};
+      boolean[] isCompacted = {false};
       int stop =
           scanner.scan(
-              start,
+              from,
               end,
-              segment.baseOffset(),
+              from == start ? segment.baseOffset() : offset,
               true,
               (window, at, position, size) -> {
                 isSparse[0] |= mayLackRecords(window, at, offset);
-                return true;
+                isCompacted[0] |= mayLackRecords(window, at, Long.MAX_VALUE);
+                return position < recentFrom;
               });
       if (stop == start) {
         throw new DamagedBatchException(segment, start);
+      } else if (!isCompacted[0]) {
+        segment.verified().add(from, stop, nowNanos);
       }
-      return stop == end
+      return stop >= Math.min(end, recentFrom)
           ? new Cut(range.size(), range.endOffset(), isSparse[0])
-          : new Cut(stop - start, scanner.expectedOffset(), isSparse[0]);
+          : new Cut(
+              stop - start,
+              stop == from ? range.endOffset() : scanner.expectedOffset(),
+              isSparse[0]);
+    } finally {
+      buffers.releaseStaging(memory);
     }
   }
 
@@ -215,9 +233,17 @@ public final class LogReader {
       }
     }
     int position = search(segment, offset, Segment.sizeInBytes(end));
-    found[nextFound] = new Found(segment, offset, position);
-    nextFound = (nextFound + 1) % REMEMBERED;
+    remember(segment, offset, position);
     return position;
+  }
+
+  private void remember(Segment segment, long offset, int position) {
+    int index = nextFound;
+    Found last = found[(index + REMEMBERED - 1) % REMEMBERED];
+    if (last == null || last.offset != offset || last.segment != segment) {
+      found[index] = new Found(segment, offset, position);
+      nextFound = (index + 1) % REMEMBERED;
+    }
   }
 
   private static int search(Segment segment, long offset, int size) throws IOException {

@@ -24,9 +24,11 @@ import io.millrace.storage.producer.ProducerReplay;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.producer.UndecidedTransactions;
 import io.millrace.storage.recovery.LogRecovery;
+import io.millrace.storage.segment.CacheUse;
 import io.millrace.storage.segment.EndedTransaction;
 import io.millrace.storage.segment.LeaderEpochs;
 import io.millrace.storage.segment.LogSegments;
+import io.millrace.storage.segment.RecentReads;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentBudget;
 import io.millrace.storage.segment.SegmentState;
@@ -56,6 +58,7 @@ public final class LogState implements LogView {
   private final ProducerSnapshots snapshots;
   private final LogFlush flush;
   private final LogLeadership leadership;
+  private final RecentReads readers = new RecentReads();
   private final long checkpointedHighWatermark;
 
   private volatile LogConfig config;
@@ -167,13 +170,18 @@ public final class LogState implements LogView {
     return producers.entries();
   }
 
+  @Override
+  public RecentReads readers() {
+    return readers;
+  }
+
   // --- What changes it
 
   /// Takes effect with the next append, flush and retention run.
   void configure(LogConfig newConfig) {
     config = newConfig;
     rollJitterMs = jitter(newConfig);
-    flush.requestIfDue(newConfig, endOffset);
+    flush.requestIfDue(newConfig, segments.active());
   }
 
   private long jitter(LogConfig newConfig) {
@@ -188,7 +196,7 @@ public final class LogState implements LogView {
   /// Appends whole batches whose offsets continue the log. Throws a [LogDirectoryFullException],
   /// leaving the log unchanged, if there is no space. If the append fails halfway for another
   /// reason, either the directory has failed, or the process must exit because continuing would
-  /// endanger data. The caller must call [#requestFlushIfDue].
+  /// endanger data. The caller must call [#startFlush].
   void append(ByteBuffer batches, long nowMs)
       throws LogDirectoryFailedException, LogDirectoryFullException {
     int bytes = batches.remaining();
@@ -228,22 +236,21 @@ public final class LogState implements LogView {
       roll(isGapSmall ? endOffset : BatchHeader.baseOffset(batches, begin), nowMs);
     }
     Segment active = segments.active();
-    active.write(batches, host.clock().nanos(), flush.writeBehind(config));
+    long nowNanos = host.clock().nanos();
+    CacheUse cache = flush.prefersDirectIo() ? readers.need(nowNanos) : CacheUse.PAGE_CACHE;
+    active.write(batches, nowNanos, flush.writeBehind(config), cache);
     // The remaining steps need no disk space, so the append cannot fail for lack of it.
 
     for (int at = begin; at < end; at += (int) BatchHeader.sizeInBytes(batches, at)) {
       add(active, batches, at, nowMs);
     }
     endOffset = lastOffset + 1;
+    flush.noteAppended(config, active, batches, nowNanos);
   }
 
-  /// Queues the log for the flusher if its configuration requires a flush of the appended data.
-  void requestFlushIfDue() {
-    try {
-      flush.requestIfDue(config, endOffset);
-    } catch (RuntimeException | Error e) {
-      throw new BrokenStateError(Change.FLUSH, path.toString(), e);
-    }
+  /// Starts the round of the flusher that has the appended batches.
+  void startFlush() {
+    flush.wake();
   }
 
   /// Updates the state for a batch that was written to the file.
@@ -278,7 +285,7 @@ public final class LogState implements LogView {
     Segment next = Segment.create(host.disk(), path, baseOffset, nowMs);
     segments = segments.replace(count, count, next);
     segmentBudget.noteSealed();
-    flush.request();
+    flush.request(next);
   }
 
   /// Any segment of a tiered log may become the first, which needs a [StartSnapshot].

@@ -6,6 +6,7 @@ import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.producer.UndecidedTransactions;
 import io.millrace.storage.segment.LeaderEpochs;
 import io.millrace.storage.segment.LogSegments;
+import io.millrace.storage.segment.RecentReads;
 
 /// The values of a log that may be read without its lock. Each value is published after the writes
 /// that it refers to.
@@ -44,4 +45,7 @@ public interface LogView {
 
   /// The number of entries that count against the [ProducerBudget].
   int producerEntries();
+
+  /// Where the log was read lately.
+  RecentReads readers();
 }

@@ -1,6 +1,7 @@
 package io.millrace.storage.log;
 
 import io.millrace.host.Clock;
+import io.millrace.storage.file.WriteBuffers;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.CorruptIndexException;
 import io.millrace.storage.segment.DamagedBatchException;
@@ -38,10 +39,10 @@ final class LookUps {
   private final Rebuild rebuild;
   private volatile String reportedDamage = "";
 
-  LookUps(Path path, LogView log, Clock clock, Rebuild rebuild) {
+  LookUps(Path path, LogView log, Clock clock, WriteBuffers buffers, Rebuild rebuild) {
     this.path = path;
     this.log = log;
-    this.reader = new LogReader(log, clock);
+    this.reader = new LogReader(log, clock, buffers);
     this.times = new TimeLookup(log, reader);
     this.rebuild = rebuild;
   }

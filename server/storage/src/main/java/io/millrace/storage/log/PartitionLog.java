@@ -11,9 +11,9 @@ import io.millrace.storage.checkpoint.Checkpoints;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.flush.FlushSteps;
 import io.millrace.storage.flush.FlushedLog;
 import io.millrace.storage.flush.LogFlush;
-import io.millrace.storage.flush.Unflushed;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.health.LogDirectoryFullException;
@@ -32,6 +32,7 @@ import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.EndedTransaction;
 import io.millrace.storage.segment.EpochEndOffset;
+import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.LogSlice;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.TimestampAndOffset;
@@ -40,6 +41,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -101,7 +103,8 @@ public final class PartitionLog {
     this.guarded = new GuardedState(path, home.failure(), state);
     this.view = state;
     this.damage = new LogDamage(view, home.host().disk(), path, opened.findings());
-    LookUps lookUps = new LookUps(path, view, clock, guarded::rebuildIndexes);
+    LookUps lookUps =
+        new LookUps(path, view, clock, home.budgets().writeBuffers(), guarded::rebuildIndexes);
     this.reads = new TieredReads(view, lookUps);
     this.reshaping = new LogReshaping(home, partition, path, guarded, lookUps);
   }
@@ -342,8 +345,10 @@ public final class PartitionLog {
     if (origin == AppendOrigin.REPLICATION) {
       beginAt(BatchHeader.baseOffset(batches, batches.position()));
     }
-    boolean isFlushDeferred = flushes != null && flushes.defer(this);
-    AppendResult result = guarded.append(batch, leaderEpoch, origin, guard, nowMs, isFlushDeferred);
+    if (flushes != null) {
+      flushes.defer(home.flusher());
+    }
+    AppendResult result = guarded.append(batch, leaderEpoch, origin, guard, nowMs, flushes != null);
     RemoteLog remote = remote();
     return remote == null ? result : result.withLogStartOffset(remote.startOffset());
   }
@@ -617,31 +622,23 @@ public final class PartitionLog {
 
   /// Queues the log for a flush if `flush.ms` have passed since an append.
   public void flushIfOld() {
-    guarded.change(state -> state.flush().requestIfOld(state.config()));
+    guarded.change(state -> state.flush().requestIfOld(state.config(), state.segments().active()));
   }
 
   /// The log as the flusher sees it.
   private final class Flushed implements FlushedLog {
     @Override
-    public Optional<Unflushed> beginFlush(boolean inSegments) throws IOException {
-      home.failure().throwIfHappened();
-      return guarded.ask(state -> state.flush().begin(state.segments(), inSegments));
+    public <T> T locked(BiFunction<FlushSteps, LogSegments, T> step) {
+      return guarded.ask(state -> step.apply(state.flush(), state.segments()));
     }
 
     @Override
-    public void endFlush(Unflushed durable, boolean inSegments) {
-      if (guarded.ask(state -> state.flush().end(durable, inSegments))) {
-        home.checkpoints().noteChanged();
-        Runnable listener = flushListener;
-        if (listener != null) {
-          listener.run();
-        }
+    public void onFlushed() {
+      home.checkpoints().noteChanged();
+      Runnable listener = flushListener;
+      if (listener != null) {
+        listener.run();
       }
-    }
-
-    @Override
-    public boolean abandonFlush(Unflushed unflushed) {
-      return guarded.ask(state -> state.flush().abandon(unflushed, state.segments()));
     }
   }
 

@@ -16,6 +16,7 @@ import io.millrace.storage.directory.MetaProperties;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.flush.JournalPlace;
 import io.millrace.storage.health.LogDirectoryException;
 import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.PartitionLog;
@@ -142,14 +143,22 @@ public final class LogInspection implements Closeable {
           path.resolve(DirectoryCheckpoint.FILE)
               + " is damaged: the next start reads all logs in full");
     }
+    JournalPlace.Left left = findJournal(disk, path, problems);
+    Path journalPath = left.place().directory();
     boolean hasJournal;
     try (JournalContents journal =
         JournalContents.read(
-            disk, path, checkpoint.map(DirectoryCheckpoint.Content::generation).orElse(0L))) {
+            disk,
+            journalPath,
+            checkpoint.map(DirectoryCheckpoint.Content::generation).orElse(0L))) {
       hasJournal = !journal.isEmpty();
+      if (left.place().isApart() && !journal.hasId(left.id())) {
+        problems.add(
+            journalPath + " does not have the journal: the logs may lack their last records");
+      }
       for (String name : journal.damagedFiles()) {
         problems.add(
-            path.resolve(name)
+            journalPath.resolve(name)
                 + " is damaged or missing: the next start replays the readable part of the journal,"
                 + " and keeps a damaged file as .quarantined");
       }
@@ -165,6 +174,17 @@ public final class LogInspection implements Closeable {
             hasJournal,
             List.copyOf(problems));
     return new LogInspection(disk, trial, path, state, identity.nodeId());
+  }
+
+  private static JournalPlace.Left findJournal(TrialDisk disk, Path path, List<String> problems)
+      throws IOException {
+    try {
+      return JournalPlace.find(disk, path);
+    } catch (LogDirectoryException e) {
+      problems.add(String.valueOf(e.getMessage()));
+      disk.delete(path.resolve(JournalPlace.FILE));
+      return JournalPlace.find(disk, path);
+    }
   }
 
   /// The partition whose directory has this name; empty if it is not the name of one.

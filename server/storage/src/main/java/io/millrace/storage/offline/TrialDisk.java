@@ -92,12 +92,12 @@ final class TrialDisk implements Disk {
     try {
       TrialFile found = file(key(path));
       if (found != null) {
-        if (mode != OpenMode.EXISTING && mode != OpenMode.CREATE_IF_MISSING) {
+        if (mode.creates() && mode != OpenMode.CREATE_IF_MISSING) {
           throw new FileAlreadyExistsException(path.toString());
         }
         return found;
       }
-      if (mode == OpenMode.EXISTING || !isDirectory(SmallFile.directoryOf(key(path)))) {
+      if (!mode.creates() || !isDirectory(SmallFile.directoryOf(key(path)))) {
         throw new NoSuchFileException(path.toString());
       }
       TrialFile created = new TrialFile(lock, unchanged, null, 0);

@@ -267,6 +267,15 @@ public final class JournalContents implements Closeable {
     return maybeReleasedUpTo > 0 || !damagedFiles.isEmpty();
   }
 
+  /// Whether this is the journal with that id, as far as anything of it is left.
+  public boolean hasId(long id) {
+    return head != null
+        ? head.id() == id
+        : files.stream()
+            .map(JournalFile::first)
+            .anyMatch(first -> first != null && first.header().journalId() == id);
+  }
+
   JournalHead.@Nullable Content head() {
     return head;
   }

@@ -12,6 +12,7 @@ import io.millrace.storage.flush.FrameSummary;
 import io.millrace.storage.flush.Journal;
 import io.millrace.storage.flush.JournalFrame;
 import io.millrace.storage.flush.JournalHead;
+import io.millrace.storage.flush.JournalPlace;
 import io.millrace.storage.producer.LogFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,6 +39,7 @@ public final class JournalReplay {
   private final Host host;
   private final Disk disk;
   private final Path directory;
+  private final JournalPlace journal;
   private final JournalContents contents;
   private final long checkpointGeneration;
 
@@ -62,10 +64,14 @@ public final class JournalReplay {
   public record Result(Set<Path> written, boolean wasDamaged) {}
 
   private JournalReplay(
-      Host host, Path directory, JournalContents contents, DirectoryCheckpoint.Content checkpoint) {
+      Host host,
+      JournalPlace journal,
+      JournalContents contents,
+      DirectoryCheckpoint.Content checkpoint) {
     this.host = host;
     this.disk = host.disk();
-    this.directory = directory;
+    this.journal = journal;
+    this.directory = journal.logDirectory();
     this.contents = contents;
     this.checkpointGeneration = checkpoint.generation();
     if (contents.mayLackFrames()) {
@@ -76,16 +82,32 @@ public final class JournalReplay {
   /// Brings the segments of a log directory up to date, durably, and removes the journal.
   public static Result run(Host host, Path directory, DirectoryCheckpoint.Content checkpoint)
       throws IOException {
+    JournalPlace.Left left = JournalPlace.find(host.disk(), directory);
+    JournalPlace place = left.place();
     JournalReplay replay;
     try (JournalContents contents =
-        JournalContents.read(host.disk(), directory, checkpoint.generation())) {
-      replay = new JournalReplay(host, directory, contents, checkpoint);
-      if (!contents.isEmpty()) {
+        JournalContents.read(host.disk(), place.directory(), checkpoint.generation())) {
+      replay = new JournalReplay(host, place, contents, checkpoint);
+      if (place.isApart() && !contents.hasId(left.id())) {
+        replay.giveUp();
+        return new Result(Set.of(), true);
+      } else if (!contents.isEmpty()) {
         replay.replay(checkpoint.generationWithoutJournal());
       }
     }
+    place.unmark(host.disk());
     replay.removeFiles();
     return new Result(replay.written, replay.isDamaged());
+  }
+
+  /// Marks all logs, because their journal is lost.
+  private void giveUp() throws IOException {
+    LOG.error(
+        "{} does not have the journal of {}, so its partitions may lack their last records",
+        journal.directory(),
+        directory);
+    markLogs();
+    journal.unmark(disk);
   }
 
   private boolean isDamaged() {
@@ -106,7 +128,7 @@ public final class JournalReplay {
       write(contents.frames());
       markUnaccounted();
     } catch (DiskFullException e) {
-      if (contents.mayLackFrames()) {
+      if (contents.mayLackFrames() || journal.isApart()) {
         throw full(e); // The files are kept as they are.
       }
       writeWithOwnSpace();
@@ -204,9 +226,12 @@ public final class JournalReplay {
   /// last checkpoint was begun after these frames: it says how far each log had come.
   private void markUnaccounted() throws IOException {
     JournalContents.Frame next = contents.afterUnknown();
-    if (next == null || next.checkpointGeneration() + 1 < checkpointGeneration) {
-      return;
+    if (next != null && next.checkpointGeneration() + 1 >= checkpointGeneration) {
+      markLogs();
     }
+  }
+
+  private void markLogs() throws IOException {
     for (String name : disk.list(directory)) {
       CheckpointedLog known = checkpointed.get(name);
       if (LogNames.partition(name).isPresent()
@@ -275,8 +300,9 @@ public final class JournalReplay {
   private void removeFiles() throws IOException {
     if (isDamaged()) {
       quarantine();
-    } else if (!contents.files().isEmpty() || disk.exists(directory.resolve(JournalHead.FILE))) {
-      Journal.delete(disk, directory, contents.olderFile());
+    } else if (!contents.files().isEmpty()
+        || disk.exists(journal.directory().resolve(JournalHead.FILE))) {
+      Journal.delete(disk, journal.directory(), contents.olderFile());
     }
   }
 
@@ -285,7 +311,7 @@ public final class JournalReplay {
   private void quarantine() throws IOException {
     JournalHead.Content head = contents.head();
     if (head != null) {
-      try (JournalHead file = JournalHead.open(disk, directory, head.id())) {
+      try (JournalHead file = JournalHead.open(disk, journal.directory(), head.id())) {
         file.releaseBefore(Long.MAX_VALUE);
       }
     }
@@ -294,14 +320,14 @@ public final class JournalReplay {
     for (String name :
         List.of(
             Journal.FILE + older, Journal.FILE + (older + 1) % Journal.FILES, JournalHead.FILE)) {
-      Path path = directory.resolve(name);
+      Path path = journal.directory().resolve(name);
       if (contents.damagedFiles().contains(name) && disk.exists(path)) {
         kept.add(name + LogFiles.quarantined(disk, path));
-        disk.rename(path, directory.resolve(kept.getLast()));
+        disk.rename(path, journal.directory().resolve(kept.getLast()));
       } else {
         disk.delete(path);
       }
-      disk.forceDirectory(directory);
+      disk.forceDirectory(journal.directory());
     }
     LOG.error(
         "The journal of {} is damaged in {}. Its readable part was replayed, and each partition that"

@@ -159,7 +159,7 @@ public final class Scrubber {
         segment == flushed.segment()
             ? flushed.position()
             : segment.baseOffset() < flushed.segment().baseOffset() ? segment.sizeInBytes() : 0;
-    size = Math.min(size, segment.file().bufferedFrom());
+    size = Math.min(size, segment.file().writtenEnd());
     if (size == 0) {
       return true;
     }

@@ -87,7 +87,7 @@ final class SegmentRepair {
   /// Whether all of a segment can be read, from the disk and from the page cache.
   private boolean verifyIntact(Segment segment) {
     int size = segment.sizeInBytes();
-    int inFile = Math.min(size, segment.file().bufferedFrom());
+    int inFile = Math.min(size, segment.file().writtenEnd());
     try {
       Disk.File file = segment.file().acquire();
       try (Disk.File uncached = disk.openUncached(segment.file().path())) {

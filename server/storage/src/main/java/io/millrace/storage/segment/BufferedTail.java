@@ -4,22 +4,45 @@ import static io.millrace.storage.file.WriteBuffers.CHUNK_BYTES;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
 import io.millrace.storage.file.WriteBuffers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// The last bytes of a segment, which are in memory and not yet in its file.
+/// The last bytes of a segment, which are in memory. They are not yet in its file, or were written
+/// with direct IO and stay for readers.
 ///
 /// Every byte of the segment is at all times in the file, below [#start], or in the chunks.
-/// [#drain] writes first, then moves `start`, then frees the chunks. So a reader that finds its
+/// [#write] writes first, then moves `start`, then frees the chunks. So a reader that finds its
 /// position below `start` can read the file without a lock, and never waits for a write.
 final class BufferedTail {
+  private static final Logger LOG = LoggerFactory.getLogger(BufferedTail.class);
+
   /// The value of [#start] while no bytes are in memory.
   static final int EMPTY = Integer.MAX_VALUE;
+
+  /// The most that stays for readers after direct IO.
+  static final int KEPT_BYTES = 8 << 20;
+
+  /// A shorter run takes more time with direct IO than its pages do in the page cache.
+  private static final int MIN_DIRECT_BYTES = 32 << 10;
+
+  /// How much of a tail [#write] writes.
+  enum Goal {
+    /// All, and the memory is freed.
+    EMPTY,
+    /// All.
+    ALL,
+    /// The last incomplete block may stay behind.
+    MOST
+  }
 
   /// The file that the bytes go to. It is held open while there are any, so that they cannot reach
   /// a later file of the same name.
@@ -27,6 +50,12 @@ final class BufferedTail {
     Disk.File hold() throws IOException;
 
     void release();
+
+    /// Opens the file again, for direct IO. The caller closes it.
+    Disk.File openDirect() throws IOException;
+
+    /// Forces the file, unless its segment is no longer written to.
+    void forceIfOpen() throws IOException;
   }
 
   private final Target target;
@@ -51,8 +80,33 @@ final class BufferedTail {
   @GuardedBy("lock")
   private Disk.@Nullable File file;
 
-  /// The position of the first byte that is not in the file. Written under the lock.
+  /// The position of the first byte that is not in the file.
+  @GuardedBy("lock")
+  private int written;
+
+  /// The end of the last append that [#write] has seen.
+  @GuardedBy("lock")
+  private int lastEnd;
+
+  @GuardedBy("lock")
+  private CacheUse cache = CacheUse.PAGE_CACHE;
+
+  /// The position of the first byte in memory. Written under the lock, as are the next two.
   private volatile int start = EMPTY;
+
+  /// The end of an append up to which the file is complete.
+  private volatile int wholeEnd = EMPTY;
+
+  /// The position below which bytes that readers needed are neither here nor in the page cache.
+  private volatile int droppedEnd;
+
+  /// The bytes that went to the page cache since the last force.
+  final AtomicInteger dirtyBytes = new AtomicInteger();
+
+  /// Whether direct IO was used since [WriteBehind] has reset this.
+  volatile boolean isStreaming;
+
+  private volatile boolean lacksDirectIo;
 
   /// Whether [WriteBehind] has this tail in its queue by age, and in its queue by size.
   volatile boolean isAging;
@@ -68,22 +122,34 @@ final class BufferedTail {
     return start;
   }
 
+  int wholeEnd() {
+    return wholeEnd;
+  }
+
+  int droppedEnd() {
+    return droppedEnd;
+  }
+
   /// Copies bytes to the end of the segment, which is `position`. Returns the number of bytes that
-  /// are now in memory, or 0 if there is no memory for them.
-  int append(ByteBuffer bytes, int position) throws IOException {
+  /// are now in memory only, or 0 if there is no memory for them.
+  int append(ByteBuffer bytes, int position, CacheUse use) throws IOException {
     lock.lock();
     try {
       if (start == EMPTY) {
         file = target.hold();
         base = position;
         end = position;
+        written = position;
+        lastEnd = position;
+        wholeEnd = position;
+        start = position;
       } else if (position != end) {
         throw new IllegalStateException("an append at " + position + " follows bytes up to " + end);
       }
       int size = bytes.remaining();
       int missing = Math.ceilDiv(end - base + size, CHUNK_BYTES) - chunks.size();
       if (missing > 0 && !buffers.take(missing, chunks)) {
-        if (start == EMPTY) {
+        if (start == end) {
           clear();
         }
         return 0;
@@ -95,8 +161,8 @@ final class BufferedTail {
         done += count;
       }
       end += size;
-      start = Math.min(start, position);
-      return end - start;
+      cache = use;
+      return end - written;
     } finally {
       lock.unlock();
     }
@@ -128,71 +194,102 @@ final class BufferedTail {
   }
 
   /// Writes the bytes that are in memory now to the file. After a failure they stay in memory.
-  ///
-  /// @param staging joins chunks into fewer writes; null to write each by itself
-  void drain(@Nullable ByteBuffer staging) throws IOException {
+  void write(Goal goal) throws IOException {
     if (start == EMPTY) {
       return;
     }
     draining.lock();
     try {
-      Run run = run();
-      if (run != null) {
-        run.write(staging);
-        freeUpTo(run.to());
+      Disk.File open;
+      TailRun run;
+      int from;
+      CacheUse use;
+      lock.lock();
+      try {
+        open = file;
+        from = written;
+        use = goal == Goal.EMPTY || lacksDirectIo ? CacheUse.PAGE_CACHE : cache;
+        int first = Math.max(0, TailRun.blockStart(from) - base) / CHUNK_BYTES;
+        run =
+            new TailRun(
+                open == null ? List.of() : List.copyOf(chunks.subList(first, chunks.size())),
+                base + first * CHUNK_BYTES,
+                end);
+      } finally {
+        lock.unlock();
+      }
+      if (open != null) {
+        boolean isDirect = use != CacheUse.PAGE_CACHE && run.end() - from >= MIN_DIRECT_BYTES;
+        int to = isDirect ? writeBlocks(open, run, from) : from;
+        if (!isDirect || goal != Goal.MOST) {
+          run.write(open, to, run.end(), buffers);
+          dirtyBytes.addAndGet(run.end() - to);
+          to = run.end();
+        }
+        noteWritten(to, run.end(), use);
       }
     } finally {
       draining.unlock();
     }
   }
 
-  /// The bytes that one drain writes. Appends do not change them.
-  private record Run(Disk.File file, List<ByteBuffer> chunks, int base, int from, int to) {
-    void write(@Nullable ByteBuffer staging) throws IOException {
-      for (int position = from; position < to; ) {
-        ByteBuffer bytes = piece(position);
-        if (staging != null && position + bytes.remaining() < to) {
-          staging.clear();
-          while (position + staging.position() < to && staging.remaining() >= CHUNK_BYTES) {
-            staging.put(piece(position + staging.position()));
-          }
-          bytes = staging.flip();
-        }
-        int count = bytes.remaining();
-        file.write(bytes, position);
-        position += count;
+  /// Writes the whole blocks of a run with direct IO, and returns their end. The first one is
+  /// written again if its beginning is still in memory.
+  private int writeBlocks(Disk.File open, TailRun run, int from) throws IOException {
+    int first = TailRun.blockStart(from);
+    if (first < start) {
+      first += Disk.DIRECT_BLOCK_BYTES;
+      run.write(open, from, first, buffers);
+    }
+    int last = TailRun.blockStart(run.end());
+    try (Disk.File direct = target.openDirect()) {
+      run.writeJoined(direct, first, last, buffers);
+    } catch (DiskFullException e) {
+      throw e;
+    } catch (IOException e) {
+      // If the disk has failed, this write or its force fails too.
+      LOG.info(
+          "{} is written through the page cache, because direct IO has failed: {}",
+          open,
+          e.getMessage());
+      lacksDirectIo = true;
+      run.write(open, first, last, buffers);
+    }
+    isStreaming = true;
+    return last;
+  }
+
+  /// Frees the memory that is no longer needed, now that the file ends at `to`.
+  private void noteWritten(int to, int runEnd, CacheUse use) {
+    lock.lock();
+    try {
+      written = to;
+      wholeEnd = to == runEnd ? to : lastEnd;
+      lastEnd = runEnd;
+      int keptFrom = use == CacheUse.PAGE_CACHE ? to : TailRun.blockStart(to);
+      if (use == CacheUse.TAIL && buffers.isAmple()) {
+        keptFrom -= KEPT_BYTES;
+      } else if (use == CacheUse.TAIL) {
+        keptFrom = start + Math.max(0, keptFrom - start) / 2;
+        droppedEnd = keptFrom;
       }
-    }
-
-    private ByteBuffer piece(int position) {
-      int at = position - base;
-      int count = Math.min(to - position, CHUNK_BYTES - at % CHUNK_BYTES);
-      return chunks.get(at / CHUNK_BYTES).slice(at % CHUNK_BYTES, count);
-    }
-  }
-
-  private @Nullable Run run() {
-    lock.lock();
-    try {
-      return file == null ? null : new Run(file, List.copyOf(chunks), base, start, end);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void freeUpTo(int written) {
-    lock.lock();
-    try {
-      if (written == end) {
+      if (keptFrom == end) {
         clear();
-        return;
+      } else if (keptFrom > start) {
+        start = keptFrom;
+        int count = (keptFrom - base) / CHUNK_BYTES;
+        buffers.release(chunks.subList(0, count));
+        base += count * CHUNK_BYTES;
       }
-      start = written;
-      int count = (written - base) / CHUNK_BYTES;
-      buffers.release(chunks.subList(0, count));
-      base += count * CHUNK_BYTES;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /// Forces the file if the page cache has `bytes` to write for it.
+  void writeBackAbove(int bytes) throws IOException {
+    if (dirtyBytes.get() >= bytes) {
+      target.forceIfOpen();
     }
   }
 
@@ -212,6 +309,7 @@ final class BufferedTail {
 
   @GuardedBy("lock")
   private void clear() {
+    wholeEnd = EMPTY;
     start = EMPTY;
     buffers.release(chunks);
     file = null;

@@ -48,6 +48,7 @@ public final class Segment {
   private int bytesSinceIndexEntry;
 
   private final RecentWrites recentWrites = new RecentWrites();
+  private final VerifiedRanges verified = new VerifiedRanges();
 
   /// The end of the last write that had a batch from which compaction has removed records.
   private volatile int compactedEnd;
@@ -133,6 +134,10 @@ public final class Segment {
 
   public SegmentFile file() {
     return file;
+  }
+
+  public VerifiedRanges verified() {
+    return verified;
   }
 
   public OffsetIndex offsetIndex() {
@@ -260,12 +265,12 @@ public final class Segment {
   /// become part of the segment by [#add], one after the other. If there is no space for all of
   /// them, the file is truncated back to the end of the segment.
   public void write(ByteBuffer batches, long nowNanos) throws IOException {
-    write(batches, nowNanos, null);
+    write(batches, nowNanos, null, CacheUse.PAGE_CACHE);
   }
 
-  /// Like [#write(ByteBuffer, long)], but leaves small appends in memory for `writer`, if there is
+  /// Like [#write(ByteBuffer, long)], but leaves the batches in memory for `writer`, if there is
   /// one.
-  public void write(ByteBuffer batches, long nowNanos, @Nullable WriteBehind writer)
+  public void write(ByteBuffer batches, long nowNanos, @Nullable WriteBehind writer, CacheUse cache)
       throws IOException {
     int position = batches.position();
     recentWrites.note(sizeInBytes(), nowNanos);
@@ -275,8 +280,8 @@ public final class Segment {
     }
     if (writer != null
         && !isTooLong
-        && writer.takes(batches.remaining())
-        && file.buffer(batches, sizeInBytes(), writer)) {
+        && writer.isOpen()
+        && file.buffer(batches, sizeInBytes(), writer, cache)) {
       return;
     }
     file.drain();
@@ -376,12 +381,7 @@ public final class Segment {
 
   /// Makes the content durable, and the indexes of a sealed segment too.
   public void force(boolean isSealed) throws IOException {
-    Disk.File open = file.acquire();
-    try {
-      open.force();
-    } finally {
-      file.release();
-    }
+    file.force();
     if (isSealed) {
       offsetIndex.file().force();
       timeIndex.file().force();

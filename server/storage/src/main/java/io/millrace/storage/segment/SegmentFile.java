@@ -2,9 +2,11 @@ package io.millrace.storage.segment;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
+import io.millrace.host.ShortageException;
 import io.millrace.storage.file.LogNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,11 @@ public final class SegmentFile {
   /// Whether the file is closed as soon as it has no users.
   @GuardedBy("lock")
   private boolean isRetired;
+
+  private final ReentrantLock forcing = new ReentrantLock();
+
+  @GuardedBy("forcing")
+  private boolean hasForceFailed;
 
   /// Null until the first buffered append.
   private volatile @Nullable BufferedTail tail;
@@ -84,13 +91,14 @@ public final class SegmentFile {
 
   /// Keeps bytes in memory that belong at `position`, the end of the segment. Returns false if
   /// there is no memory for them. Called under the lock of the log.
-  boolean buffer(ByteBuffer bytes, int position, WriteBehind writer) throws IOException {
+  boolean buffer(ByteBuffer bytes, int position, WriteBehind writer, CacheUse cache)
+      throws IOException {
     BufferedTail buffered = tail;
     if (buffered == null) {
       buffered = new BufferedTail(new Holder(), writer.buffers());
       tail = buffered;
     }
-    int pending = buffered.append(bytes, position);
+    int pending = buffered.append(bytes, position, cache);
     if (pending > 0) {
       writer.noteAppended(buffered, pending);
     }
@@ -107,9 +115,53 @@ public final class SegmentFile {
     public void release() {
       SegmentFile.this.release();
     }
+
+    /// The lock keeps the name. The directory keeps its own until [#retire], which waits for the
+    /// tail.
+    @Override
+    public Disk.File openDirect() throws IOException {
+      lock.lock();
+      try {
+        return disk.open(path(), Disk.OpenMode.EXISTING_DIRECT);
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    @Override
+    public void forceIfOpen() throws IOException {
+      lock.lock();
+      try {
+        if (file == null || isRetired) {
+          return;
+        }
+        users++;
+      } finally {
+        lock.unlock();
+      }
+      try {
+        force();
+      } catch (NoSuchFileException deleted) {
+        // A flush that still needs the file gets the same error.
+      } finally {
+        release();
+      }
+    }
   }
 
-  /// The position from which bytes are in memory only; `Integer.MAX_VALUE` if none are.
+  /// The end of a batch up to which the file is complete; `Integer.MAX_VALUE` if all of it is.
+  public int writtenEnd() {
+    BufferedTail buffered = tail;
+    return buffered == null ? BufferedTail.EMPTY : buffered.wholeEnd();
+  }
+
+  /// Whether a byte has left the memory before its readers came, because memory was short.
+  boolean isDroppedEarly(int position) {
+    BufferedTail buffered = tail;
+    return buffered != null && position < buffered.droppedEnd();
+  }
+
+  /// The position from which bytes are in memory; `Integer.MAX_VALUE` if none are.
   public int bufferedFrom() {
     BufferedTail buffered = tail;
     return buffered == null ? BufferedTail.EMPTY : buffered.start();
@@ -129,11 +181,45 @@ public final class SegmentFile {
     return !target.hasRemaining();
   }
 
-  /// Writes the bytes that are in memory to the file. They stay in memory if the disk is full.
+  /// Moves the bytes that are in memory to the file. They stay in memory if the disk is full.
   public void drain() throws IOException {
+    write(BufferedTail.Goal.EMPTY);
+  }
+
+  /// Like [#drain], but a copy may stay in memory.
+  public void writeTail() throws IOException {
+    write(BufferedTail.Goal.ALL);
+  }
+
+  private void write(BufferedTail.Goal goal) throws IOException {
     BufferedTail buffered = tail;
     if (buffered != null) {
-      buffered.drain(null);
+      buffered.write(goal);
+    }
+  }
+
+  /// Makes what was written durable. Linux reports a lost write to only one of several callers, so
+  /// they take turns, and a failure is final.
+  void force() throws IOException {
+    Disk.File open = acquire();
+    forcing.lock();
+    try {
+      if (hasForceFailed) {
+        throw new IOException("an earlier fsync of " + path() + " has failed");
+      }
+      BufferedTail buffered = tail;
+      if (buffered != null) {
+        buffered.dirtyBytes.set(0);
+      }
+      hasForceFailed = true;
+      open.force();
+      hasForceFailed = false;
+    } catch (NoSuchFileException | ShortageException notReopened) {
+      hasForceFailed = false;
+      throw notReopened;
+    } finally {
+      forcing.unlock();
+      release();
     }
   }
 
@@ -197,7 +283,7 @@ public final class SegmentFile {
     BufferedTail buffered = tail;
     if (buffered != null) {
       try {
-        buffered.drain(null); // for the readers that are left
+        drain(); // for the readers that are left
       } catch (IOException e) {
         LOG.debug("the end of {} was not written", path(), e);
       }

@@ -4,7 +4,6 @@ import io.millrace.host.Disk;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.file.BatchHeader;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -58,10 +57,10 @@ public final class SegmentScanner {
     return this;
   }
 
-  /// Reads up to `bytes` at a time into memory of `arena`. Reading into the heap would cost the JDK
-  /// a second copy.
-  public SegmentScanner offHeap(Arena arena, int bytes) {
-    window = arena.allocate(Math.min(bytes, DATA_CHUNK)).asByteBuffer().limit(0);
+  /// Reads into this memory outside the heap. Reading into the heap would cost the JDK a second
+  /// copy.
+  public SegmentScanner using(ByteBuffer memory) {
+    window = memory.clear().limit(0);
     return this;
   }
 
@@ -185,9 +184,14 @@ public final class SegmentScanner {
     int wanted = Math.min(Math.max(size, chunk), fileSize - position);
     if (window.capacity() < wanted) {
       window = ByteBuffer.allocate(wanted);
+    } else if (position > windowPosition && position - windowPosition < window.limit()) {
+      // The beginning of a batch is here already.
+      window.position(position - windowPosition).compact();
+    } else {
+      window.clear();
     }
-    window.clear().limit(wanted);
-    int read = Math.max(0, file.read(window, position));
+    int kept = window.position();
+    int read = kept + Math.max(0, file.read(window.limit(wanted), (long) position + kept));
     window.limit(read);
     windowPosition = position;
     return read >= size;

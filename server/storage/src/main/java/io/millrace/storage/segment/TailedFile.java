@@ -63,7 +63,7 @@ record TailedFile(Disk.File file, Supplier<@Nullable BufferedTail> tail) impleme
   public long size() throws IOException {
     BufferedTail buffered = tail.get();
     if (buffered != null) {
-      buffered.drain(null);
+      buffered.write(BufferedTail.Goal.ALL);
     }
     return file.size();
   }

@@ -9,7 +9,6 @@ import io.millrace.host.Tasks;
 import io.millrace.storage.file.WriteBuffers;
 import io.millrace.storage.health.DirectoryHealth;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.locks.Condition;
@@ -22,12 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// scarce. If this task falls behind until no memory is left, each append writes to its file
 /// itself, which slows producers down to the speed of the disk.
 public final class WriteBehind {
-  /// Larger appends are written at once: the system call is a small part of their cost, and they
-  /// are not copied to the journal.
-  static final int MAX_APPEND_BYTES = 32 << 10;
-
   private static final int LONG_RUN_BYTES = 256 << 10;
+
+  /// A segment is forced when it has this much in the page cache. A round of the journal may have
+  /// to wait for all that a force writes.
+  private static final int MAX_DIRTY_BYTES = 1 << 20;
+
   private static final Duration MAX_AGE = Duration.ofSeconds(1);
+
+  private record Job(BufferedTail tail, BufferedTail.Goal goal) {}
 
   private record Aging(BufferedTail tail, Deadline due) {}
 
@@ -63,8 +65,8 @@ public final class WriteBehind {
 
   /// Whether an append may stay in memory. Near a full disk none does, so that an acknowledged
   /// record always has its space.
-  boolean takes(int bytes) {
-    return bytes <= MAX_APPEND_BYTES && health.reserve().hasAmpleSpace(2 * buffers.maxBytes());
+  boolean isOpen() {
+    return health.reserve().hasAmpleSpace(2 * buffers.maxBytes());
   }
 
   /// Notes that a tail has grown to `bytes`. Most calls take no lock.
@@ -96,14 +98,18 @@ public final class WriteBehind {
   }
 
   private void run() throws InterruptedException {
-    ByteBuffer staging = ByteBuffer.allocateDirect(2 * LONG_RUN_BYTES);
-    for (BufferedTail tail = next(); tail != null; tail = next()) {
+    for (Job job = next(); job != null; job = next()) {
+      BufferedTail tail = job.tail();
       if (health.failure().hasHappened()) {
         tail.discard();
         continue;
       }
       try {
-        tail.drain(staging);
+        tail.write(job.goal());
+        if (tail.start() != BufferedTail.EMPTY) {
+          noteAppended(tail, 0);
+        }
+        tail.writeBackAbove(MAX_DIRTY_BYTES);
       } catch (DiskFullException e) {
         var _ = health.reserve().refuse(e);
         noteAppended(tail, 0);
@@ -116,19 +122,24 @@ public final class WriteBehind {
   }
 
   /// Waits for a tail that is due. Returns null after [#stop].
-  private @Nullable BufferedTail next() throws InterruptedException {
+  private @Nullable Job next() throws InterruptedException {
     lock.lock();
     try {
       while (!stop.isGiven()) {
+        Aging oldest = byAge.peek();
+        if (oldest != null
+            && (host.clock().isPast(oldest.due()) || (buffers.isScarce() && bySize.isEmpty()))) {
+          BufferedTail tail = byAge.remove().tail();
+          // The readers of a busy log still need its last bytes.
+          boolean keepsEnd = tail.isStreaming && !buffers.isScarce();
+          tail.isAging = false;
+          tail.isStreaming = false;
+          return new Job(tail, keepsEnd ? BufferedTail.Goal.ALL : BufferedTail.Goal.EMPTY);
+        }
         BufferedTail longest = bySize.poll();
         if (longest != null) {
           longest.isLong = false;
-          return longest;
-        }
-        Aging oldest = byAge.peek();
-        if (oldest != null && (buffers.isScarce() || host.clock().isPast(oldest.due()))) {
-          byAge.remove().tail().isAging = false;
-          return oldest.tail();
+          return new Job(longest, BufferedTail.Goal.MOST);
         }
         isWaiting = true;
         host.clock().await(lock, changed, oldest == null ? Deadline.NEVER : oldest.due());

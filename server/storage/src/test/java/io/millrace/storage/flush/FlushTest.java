@@ -41,10 +41,21 @@ final class FlushTest {
     return Fixture.openLog(directory, Fixture.CONFIG);
   }
 
-  private static void appendAndFlush(PartitionLog log) throws IOException {
-    DeferredFlushes flushes = new DeferredFlushes();
-    Fixture.append(log, Fixture.batch(1, 500, 1), flushes);
-    flushes.run();
+  private void appendAndFlush(PartitionLog log) throws IOException, InterruptedException {
+    Fixture.append(log, Fixture.batch(1, 500, 1));
+    awaitFlushed(log);
+  }
+
+  private void awaitFlushed(PartitionLog log) throws InterruptedException {
+    do {
+      host.clock().sleep(Duration.ofMillis(1));
+    } while (log.flushedOffset() < log.logEndOffset());
+  }
+
+  /// Gives a log its first record. Only then are its files durable, so that it can use the journal.
+  private PartitionLog begun(PartitionLog log) throws IOException, InterruptedException {
+    appendAndFlush(log);
+    return log;
   }
 
   private static PartitionLog other(LogDirectory directory) throws IOException {
@@ -57,13 +68,13 @@ final class FlushTest {
         host,
         "append",
         () -> {
-          PartitionLog log = open();
+          PartitionLog log = begun(open());
           Fixture.append(log, Fixture.batch(1, 10, 1), new DeferredFlushes());
           host.clock().sleep(Duration.ofSeconds(1));
-          assertThat(log.flushedOffset()).isZero();
+          assertThat(log.flushedOffset()).isOne();
           Fixture.append(log, Fixture.batch(1, 10, 1));
           host.clock().sleep(Duration.ofSeconds(1));
-          assertThat(log.flushedOffset()).isEqualTo(2);
+          assertThat(log.flushedOffset()).isEqualTo(3);
         });
   }
 
@@ -73,16 +84,17 @@ final class FlushTest {
         host,
         "append",
         () -> {
-          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.OPTIONS);
+          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.withJournal());
           List<PartitionLog> logs =
-              List.of(Fixture.openLog(directory, Fixture.CONFIG), other(directory));
+              List.of(begun(Fixture.openLog(directory, Fixture.CONFIG)), begun(other(directory)));
+          long before = directory.work().flushes();
           DeferredFlushes flushes = new DeferredFlushes();
           for (int i = 0; i < 6; i++) {
             Fixture.append(logs.get(i % 2), Fixture.batch(1, 10, 1), flushes);
           }
           flushes.run();
-          assertThat(logs).extracting(PartitionLog::flushedOffset).containsExactly(3L, 3L);
-          assertThat(directory.work().flushes()).isOne();
+          assertThat(logs).extracting(PartitionLog::flushedOffset).containsExactly(4L, 4L);
+          assertThat(directory.work().flushes() - before).isOne();
           assertThat(flushes.isEmpty()).isTrue();
         });
   }
@@ -93,13 +105,15 @@ final class FlushTest {
         host,
         "append",
         () -> {
-          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.OPTIONS);
-          PartitionLog log = Fixture.openLog(directory, Fixture.CONFIG);
+          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.withJournal());
+          PartitionLog log = begun(Fixture.openLog(directory, Fixture.CONFIG));
           assertThat(log.home().flusher().tryTakeTurn()).isTrue();
-          appendAndFlush(log);
-          assertThat(log.flushedOffset()).isZero();
-          log.home().flusher().runRound();
+          DeferredFlushes flushes = new DeferredFlushes();
+          Fixture.append(log, Fixture.batch(1, 500, 1), flushes);
+          flushes.run();
           assertThat(log.flushedOffset()).isOne();
+          log.home().flusher().runRound();
+          assertThat(log.flushedOffset()).isEqualTo(2);
         });
   }
 
@@ -109,16 +123,16 @@ final class FlushTest {
         host,
         "append",
         () -> {
-          PartitionLog first = open();
-          PartitionLog second = other(LogDirectory.open(host, Path.of("/second"), Fixture.OPTIONS));
+          PartitionLog first = begun(open());
+          PartitionLog second =
+              begun(other(LogDirectory.open(host, Path.of("/second"), Fixture.withJournal())));
           DeferredFlushes flushes = new DeferredFlushes();
           Fixture.append(first, Fixture.batch(1, 10, 1), flushes);
           Fixture.append(second, Fixture.batch(1, 10, 1), flushes);
           flushes.run();
-          assertThat(first.flushedOffset()).as("the writer has not waited").isZero();
-          host.clock().sleep(Duration.ofSeconds(1));
-          assertThat(first.flushedOffset()).isOne();
-          assertThat(second.flushedOffset()).isOne();
+          assertThat(first.flushedOffset()).as("the writer has not waited").isOne();
+          awaitFlushed(first);
+          awaitFlushed(second);
         });
   }
 
@@ -135,6 +149,22 @@ final class FlushTest {
           host.disk().faults().fail(DiskFaults.Operation.FORCE, log.path());
           appendAndFlush(log);
           assertThat(log.flushedOffset()).isEqualTo(2);
+        });
+  }
+
+  @Test
+  void aSlowSegmentHoldsUpNoRound() {
+    simulation.run(
+        host,
+        "append",
+        () -> {
+          LogDirectory directory = LogDirectory.open(host, PATH, Fixture.withJournal());
+          PartitionLog small = begun(other(directory));
+          PartitionLog large = begun(Fixture.openLog(directory, Fixture.CONFIG));
+          host.disk().faults().hang(large.path());
+          Fixture.append(large, Fixture.batch(1, 50_000, 1));
+          appendAndFlush(small);
+          assertThat(large.flushedOffset()).isOne();
         });
   }
 
@@ -155,7 +185,7 @@ final class FlushTest {
               Fixture.append(log, Fixture.batch(1, size, ++end[0]), flushes);
             }
             flushes.run();
-            assertThat(log.flushedOffset()).isEqualTo(end[0]);
+            awaitFlushed(log);
           }
         });
     host.crash();

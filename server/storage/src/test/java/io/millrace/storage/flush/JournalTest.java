@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -57,6 +58,9 @@ final class JournalTest {
     private final TreeMap<Long, Long> records = new TreeMap<>();
     private long flushed;
 
+    /// The offset at which a truncation is in progress. A flush may end meanwhile.
+    private long cut = Long.MAX_VALUE;
+
     boolean allows(SortedMap<Long, Long> found) {
       long end = found.isEmpty() ? 0 : found.lastKey() + 1;
       return records.headMap(end).equals(found) && records.headMap(flushed).size() <= found.size();
@@ -74,6 +78,9 @@ final class JournalTest {
   private final Uuid[] ids = new Uuid[LOGS];
 
   private long nextTimestamp = 1;
+
+  /// Whether batches and segments are large enough for direct IO.
+  private boolean isLarge;
 
   static LongStream seeds() {
     return LongStream.rangeClosed(1, 4L * Integer.getInteger("millrace.rounds", 1));
@@ -154,13 +161,17 @@ final class JournalTest {
             .withJournalBytes(List.of(40_000, 256 << 10, 16 << 20).get(random.nextInt(3)));
     // With few chunks, tails are written all the time, and some appends find no memory.
     int chunks = List.of(4, 8, 1000).get(random.nextInt(3));
+    isLarge = seed % 4 == 0;
     for (int i = 0; i < LOGS; i++) {
       replace(i);
     }
     try (Simulation simulation = new Simulation(seed)) {
       SimulatedHost host = simulation.host("node");
       for (int i = 0; i < CRASHES; i++) {
-        host.tasks().start("node", () -> serve(host, withMemory(options, chunks), random.split()));
+        host.tasks()
+            .start(
+                "node",
+                () -> serve(host, withMemory(varied(options, random), chunks), random.split()));
         simulation.runFor(Duration.ofMillis(random.nextInt(1, mostMsBetweenCrashes)));
         if (random.nextInt(4) > 0) {
           host.crash();
@@ -178,6 +189,13 @@ final class JournalTest {
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("seed " + seed, e);
     }
+  }
+
+  /// Settings that an operator may change between two starts.
+  private static LogDirectoryOptions varied(LogDirectoryOptions options, SplittableRandom random) {
+    return options
+        .withLoad(new DirectoryLoad.Options(random.nextBoolean() ? 0 : -1, true))
+        .withJournalRoot(Optional.of(Path.of("/journal")).filter(_ -> random.nextInt(3) == 0));
   }
 
   private static LogDirectoryOptions withMemory(LogDirectoryOptions options, int chunks) {
@@ -218,7 +236,10 @@ final class JournalTest {
   }
 
   private PartitionLog open(LogDirectory directory, int index) throws IOException {
-    return directory.openLog(new TopicPartition("topic", index), ids[index], CONFIG);
+    return directory.openLog(
+        new TopicPartition("topic", index),
+        ids[index],
+        isLarge ? ConfigBuilder.from(CONFIG).segmentBytes(600_000).build() : CONFIG);
   }
 
   private void replace(int index) {
@@ -253,7 +274,9 @@ final class JournalTest {
           Fixture.append(
               log,
               Fixture.batch(
-                  1, random.nextInt(1, random.nextInt(20) == 0 ? 18_000 : 700), timestamp),
+                  1,
+                  random.nextInt(1, random.nextInt(20) > 0 ? 700 : isLarge ? 100_000 : 18_000),
+                  timestamp),
               isDeferred ? flushes : null);
           flushes.run();
         }
@@ -274,7 +297,7 @@ final class JournalTest {
 
   private PartitionLog watched(PartitionLog log, int index) {
     History history = histories.get(index);
-    log.setFlushListener(() -> history.flushed = log.flushedOffset());
+    log.setFlushListener(() -> history.flushed = Math.min(log.flushedOffset(), history.cut));
     return log;
   }
 
@@ -282,7 +305,9 @@ final class JournalTest {
     History history = histories.get(index);
     long end = Math.max(0, log.logEndOffset() - random.nextInt(5));
     history.flushed = Math.min(history.flushed, end);
+    history.cut = end;
     log.truncateTo(end);
+    history.cut = Long.MAX_VALUE;
     history.records.tailMap(end).clear();
   }
 

@@ -10,14 +10,10 @@ import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.checkpoint.FlushPoint;
 import io.millrace.storage.checkpoint.JournalLoss;
 import io.millrace.storage.file.LogNames;
-import io.millrace.storage.flush.Flush;
-import io.millrace.storage.flush.FlushTerm;
-import io.millrace.storage.flush.FlushedLog;
 import io.millrace.storage.flush.Journal;
-import io.millrace.storage.flush.JournalFrame;
-import io.millrace.storage.flush.Unflushed;
+import io.millrace.storage.flush.JournalPlace;
+import io.millrace.storage.flush.ManualRound;
 import io.millrace.storage.segment.Segment;
-import io.millrace.storage.segment.SegmentState;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -27,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,23 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests journal replay byte by byte. The logs are raw bytes: nothing here parses batches.
 final class JournalReplayTest {
   private static final List<String> LOGS = List.of("a-0", "b-1");
-
-  /// A log that ignores all notifications.
-  private static final FlushedLog NOBODY =
-      new FlushedLog() {
-        @Override
-        public Optional<Unflushed> beginFlush(boolean inSegments) {
-          return Optional.empty();
-        }
-
-        @Override
-        public void endFlush(Unflushed flushed, boolean inSegments) {}
-
-        @Override
-        public boolean abandonFlush(Unflushed unflushed) {
-          return true;
-        }
-      };
 
   private static final Entropy ENTROPY =
       new Entropy() {
@@ -85,33 +63,25 @@ final class JournalReplayTest {
       disk.createDirectories(path.resolve(log));
       segments.add(Segment.create(disk, path.resolve(log), 5, 0));
     }
-    journal = new Journal(disk, ENTROPY, path, 4_096, () -> 7);
+    journal = new Journal(disk, ENTROPY, JournalPlace.in(path), 4_096, () -> 7);
   }
 
   /// Appends a text to each log, and has the journal make it durable.
   private void append(String... texts) throws IOException {
-    List<Flush> flushes = new ArrayList<>();
+    ManualRound round = new ManualRound(journal);
     for (int i = 0; i < texts.length; i++) {
-      Segment segment = segments.get(i);
-      FlushPoint begin = FlushPoint.atEndOf(segment);
-      segment.write(ByteBuffer.wrap(texts[i].getBytes(StandardCharsets.UTF_8)), 0);
-      segment.add(texts[i].length(), segment.nextOffset(segment.end()), 0, 4096);
-      flushes.add(new Flush(NOBODY, unflushed(i, begin, new FlushTerm())));
+      round.add(path.resolve(LOGS.get(i)), write(i, texts[i]), false);
     }
-    assertThat(journal.write(flushes)).isEqualTo(flushes);
+    assertThat(round.write()).hasSameSizeAs(texts);
   }
 
-  private Unflushed unflushed(int log, FlushPoint begin, FlushTerm term) {
+  /// Returns the point at which the text begins.
+  private FlushPoint write(int log, String text) throws IOException {
     Segment segment = segments.get(log);
-    return new Unflushed(
-        path.resolve(LOGS.get(log)),
-        false,
-        false,
-        List.of(segment),
-        begin,
-        FlushPoint.atEndOf(segment),
-        JournalFrame.nameOf(Path.of(LOGS.get(log))),
-        term);
+    FlushPoint begin = FlushPoint.atEndOf(segment);
+    segment.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+    segment.add(text.length(), segment.nextOffset(segment.end()), 0, 4096);
+    return begin;
   }
 
   /// A copy of the directory, as a loss of power leaves it: the segments have only the forced
@@ -211,7 +181,7 @@ final class JournalReplayTest {
     Path other = temporary.resolve("other");
     disk.createDirectories(other);
     Journal own = journal;
-    journal = new Journal(disk, Fixture.host().entropy(), other, 4_096, () -> 7);
+    journal = new Journal(disk, Fixture.host().entropy(), JournalPlace.in(other), 4_096, () -> 7);
     append("for", "ged");
     append("for", "ged");
     journal = own;
@@ -240,10 +210,11 @@ final class JournalReplayTest {
   @Test
   void aLogThatWasCutIsNotWritten() throws IOException {
     append("one", "1");
-    FlushTerm over = new FlushTerm();
-    over.end();
-    FlushPoint begin = new FlushPoint(5, segments.get(0), SegmentState.unread(5, 0, 0));
-    assertThat(journal.write(List.of(new Flush(NOBODY, unflushed(0, begin, over))))).isEmpty();
+    ManualRound round = new ManualRound(journal);
+    round.add(path.resolve("a-0"), write(0, "two"), true);
+    round.add(path.resolve("b-1"), write(1, "2"), false);
+    assertThat(round.write()).containsExactly(path.resolve("b-1"));
+    assertThat(replayed(crashed(0))).containsExactly("one", "12");
   }
 
   @Test

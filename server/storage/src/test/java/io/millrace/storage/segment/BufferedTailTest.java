@@ -7,20 +7,26 @@ import io.millrace.host.DiskFullException;
 import io.millrace.storage.file.WriteBuffers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A file with its tail against an array. Appends and reads also happen in the middle of a drain,
 /// and writes fail half-way.
 final class BufferedTailTest {
-  private static final int CHUNKS = 6;
+  private static final int CHUNKS = 24;
 
   private final WriteBuffers buffers = new WriteBuffers(CHUNKS * WriteBuffers.CHUNK_BYTES);
-  private final byte[] expected = new byte[4 << 20];
+  private final byte[] expected = new byte[12 << 20];
   private final SplittableRandom random = new SplittableRandom(1);
   private final MemoryFile file = new MemoryFile();
   private int size;
   private int holds;
+  private int directWrites;
+  private boolean isDirect;
+  private boolean hasDirectIo;
+  private CacheUse use = CacheUse.PAGE_CACHE;
 
   private final BufferedTail tail =
       new BufferedTail(
@@ -35,6 +41,18 @@ final class BufferedTailTest {
             public void release() {
               holds--;
             }
+
+            @Override
+            public Disk.File openDirect() throws IOException {
+              if (!hasDirectIo) {
+                throw new IOException("Invalid argument");
+              }
+              isDirect = true;
+              return file;
+            }
+
+            @Override
+            public void forceIfOpen() {}
           },
           buffers);
 
@@ -55,6 +73,12 @@ final class BufferedTailTest {
 
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
+      if (isDirect) {
+        directWrites++;
+        assertThat((position | source.remaining()) % Disk.DIRECT_BLOCK_BYTES).isZero();
+        assertThat(source.alignmentOffset(source.position(), Disk.DIRECT_BLOCK_BYTES)).isZero();
+      }
+      assertThat(position).as("a hole").isLessThanOrEqualTo(end);
       boolean isFull = isBusy && random.nextInt(10) == 0;
       int count = isFull ? source.remaining() / 2 : source.remaining();
       bytes.put((int) position, source, source.position(), count);
@@ -82,13 +106,15 @@ final class BufferedTailTest {
     public void force() {}
 
     @Override
-    public void close() {}
+    public void close() {
+      isDirect = false;
+    }
   }
 
   private void append() throws IOException {
     int count = random.nextInt(1, random.nextBoolean() ? 100 : 33_000);
     if (size + count <= expected.length
-        && tail.append(ByteBuffer.wrap(expected, size, count), size) > 0) {
+        && tail.append(ByteBuffer.wrap(expected, size, count), size, use) > 0) {
       size += count;
     }
   }
@@ -103,24 +129,29 @@ final class BufferedTailTest {
     assertThat(found.flip()).isEqualTo(ByteBuffer.wrap(expected, position, wanted));
   }
 
-  @Test
-  void readersNeverNoticeTheBorder() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void readersNeverNoticeTheBorder(boolean hasDirectIo) throws IOException {
+    this.hasDirectIo = hasDirectIo;
     random.nextBytes(expected);
-    ByteBuffer staging = ByteBuffer.allocate(40_000);
+
     int failedDrains = 0;
     while (size < expected.length - 40_000) {
       append();
       checkRead();
       try {
         if (random.nextInt(4) == 0) {
-          tail.drain(random.nextBoolean() ? staging : null);
+          tail.write(List.of(BufferedTail.Goal.values()).get(random.nextInt(3)));
+          use = random.nextInt(5) == 0 ? List.of(CacheUse.values()).get(random.nextInt(3)) : use;
+          assertThat(Math.min(tail.wholeEnd(), size)).isLessThanOrEqualTo(file.end);
         }
       } catch (DiskFullException e) {
         failedDrains++;
       }
     }
     file.isBusy = false;
-    tail.drain(null);
+    tail.write(BufferedTail.Goal.EMPTY);
+    assertThat(directWrites > 20).isEqualTo(hasDirectIo);
 
     assertThat(failedDrains).isPositive();
     assertThat(file.bytes.limit(file.end)).isEqualTo(ByteBuffer.wrap(expected, 0, size));

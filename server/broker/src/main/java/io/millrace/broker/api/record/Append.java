@@ -46,15 +46,19 @@ record Append(
         || (!isAll && !partition.commitsAlone());
   }
 
-  boolean hasFollowers() {
-    return partition != null && !partition.commitsAlone();
+  /// See [LedPartition#tryNotifyAt].
+  boolean tryNotify(Runnable listener) {
+    return partition != null
+        && result != null
+        && partition.tryNotifyAt(result.lastOffset() + 1, listener);
   }
 
-  /// Returns false if the records were appended, but not committed before the deadline.
-  boolean awaitCommitted(Deadline deadline) throws InterruptedException {
-    return partition == null
-        || result == null
-        || partition.awaitCommitted(result.lastOffset() + 1, deadline) == ErrorCode.NONE;
+  /// Whether the response no longer depends on a commit.
+  boolean isStuck(boolean isAll) {
+    return partition != null
+        && (!partition.isSurelyLed()
+            || partition.redirectsClients()
+            || (!isAll && !partition.commitsAlone()));
   }
 
   Append await(boolean isAll, Deadline deadline) throws InterruptedException {

@@ -9,6 +9,7 @@ import io.millrace.protocol.message.ProduceResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The outcomes of one produce request, by topic in the order of the request.
 final class Appends {
@@ -17,6 +18,10 @@ final class Appends {
 
   private final boolean isAll;
   private final Traffic traffic;
+  private final List<Append> unfinished = new ArrayList<>(0);
+
+  /// Whether the last of them has a listener.
+  private boolean isWatched;
 
   /// @param isAll whether the request has `acks=all`
   Appends(int topicCount, boolean isAll, Traffic traffic) {
@@ -30,6 +35,7 @@ final class Appends {
     // The records are released after the request; only the topic name is still needed.
     topics.add(topic);
     byTopic.add(appends);
+    unfinished.addAll(appends);
   }
 
   Optional<Append> firstFailed() {
@@ -43,41 +49,40 @@ final class Appends {
     return Optional.empty();
   }
 
-  boolean haveFollowers() {
-    for (List<Append> appends : byTopic) {
-      for (Append append : appends) {
-        if (append.hasFollowers()) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
   boolean areDone() {
-    for (List<Append> appends : byTopic) {
-      for (Append append : appends) {
-        if (!append.isDone(isAll)) {
-          return false;
-        }
+    return lastUnfinished() == null;
+  }
+
+  /// Like [#areDone]. If they are not, `listener` is called when the last unfinished append is
+  /// committed. Its round is usually the last of the request, so one call is enough.
+  boolean areDoneOrNotify(Runnable listener) {
+    for (Append last = lastUnfinished(); last != null; last = lastUnfinished()) {
+      if (isWatched || last.tryNotify(listener)) {
+        isWatched = true;
+        return false;
       }
     }
     return true;
   }
 
-  /// Returns whether all appends were committed before the deadline.
-  boolean awaitCommitted(Deadline deadline) throws InterruptedException {
-    for (List<Append> appends : byTopic) {
-      for (Append append : appends) {
-        if (!append.awaitCommitted(deadline)) {
-          return false;
-        }
-      }
+  /// Whether the listener may never be called.
+  boolean areStuck() {
+    Append last = unfinished.isEmpty() ? null : unfinished.getLast();
+    return last != null && last.isStuck(isAll);
+  }
+
+  private @Nullable Append lastUnfinished() {
+    while (!unfinished.isEmpty() && unfinished.getLast().isDone(isAll)) {
+      unfinished.removeLast();
+      isWatched = false;
     }
-    return true;
+    return unfinished.isEmpty() ? null : unfinished.getLast();
   }
 
   ApiMessage await(Deadline deadline) throws InterruptedException {
+    if (areDone()) {
+      return response();
+    }
     for (List<Append> appends : byTopic) {
       for (int i = 0; i < appends.size(); i++) {
         appends.set(i, appends.get(i).await(isAll, deadline));

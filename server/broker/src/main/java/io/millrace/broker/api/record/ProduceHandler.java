@@ -59,10 +59,6 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   private static final short FIRST_VERSION_WITH_ZSTD = 7;
   private static final short FIRST_VERSION_WITH_IDS = 13;
 
-  /// For how long the reading task of a connection waits for a flush, instead of waking the writing
-  /// task.
-  private static final Duration BRIEF_WAIT = Duration.ofMillis(50);
-
   private final PartitionLocator partitions;
   private final Clock clock;
   private final ProduceVerification verification;
@@ -128,13 +124,6 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   /// The response that waits for the commit of the appends.
   private record Acknowledgement(Appends appends, Deadline deadline, Clock clock)
       implements Reply.Answer {
-    /// Waits for the flush, but not for followers: meanwhile the producer's next requests should
-    /// reach them too.
-    @Override
-    public boolean awaitBriefly() throws InterruptedException {
-      return isReady()
-          || (!appends.haveFollowers() && appends.awaitCommitted(clock.deadlineIn(BRIEF_WAIT)));
-    }
 
     @Override
     public boolean isReady() {
@@ -142,8 +131,13 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     }
 
     @Override
-    public boolean awaitsOtherNodes() {
-      return appends.haveFollowers();
+    public boolean isReadyOrNotifies(Runnable listener) {
+      return appends.areDoneOrNotify(listener);
+    }
+
+    @Override
+    public boolean needsTask() {
+      return clock.isPast(deadline) || appends.areStuck();
     }
 
     @Override

@@ -98,8 +98,6 @@ public final class ProduceVerification {
         }
         return verified;
       }
-      // Earlier requests must not wait for the coordinator too.
-      context.caller().connection().flushes().handOver();
 
       ask(transactionalId, openings, version, verified);
       if (attempt == MAX_ATTEMPTS || openings.stream().allMatch(Opening::isGuardGood)) {

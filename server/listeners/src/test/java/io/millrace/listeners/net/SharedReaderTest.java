@@ -3,7 +3,7 @@ package io.millrace.listeners.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.config.ListenerSecurity;
-import io.millrace.host.Disk;
+import io.millrace.host.Deadline;
 import io.millrace.host.Mailbox;
 import io.millrace.host.Net;
 import io.millrace.listeners.login.ListenerAuthenticator;
@@ -33,8 +33,8 @@ import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.producer.VerificationGuard;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,19 +43,23 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A connection on which the test decides what arrives with one read, and sees what is sent with
-/// one write.
-final class BurstTest {
+/// Producers that a shared reader serves, and everything that takes one away from it.
+final class SharedReaderTest {
   private static final short VERSION = 4;
+  private static final Net.Endpoint ADDRESS = new Net.Endpoint("server", 9092);
   private static final Duration WHILE = Duration.ofSeconds(5);
 
   private final Simulation simulation = new Simulation(1);
   private final SimulatedHost host = simulation.host("server");
-  private final Client client = new Client();
+  private final SimulatedHost clients = simulation.host("clients");
+  private final List<Runnable> flushListeners = new ArrayList<>();
+  private Client client;
+  private long flushesBefore;
   private LogDirectory directory;
   private PartitionLog log;
   private int lastCorrelationId;
@@ -66,8 +70,9 @@ final class BurstTest {
     ACKNOWLEDGES,
     NEVER_ANSWERS,
     ANSWERS_AT_ONCE,
+    ANSWERS_AT_LENGTH,
     LOSES_ITS_LEADERSHIP,
-    HANDS_OVER,
+    BLOCKS,
     THROWS,
     PAUSES,
     CLOSES
@@ -88,6 +93,18 @@ final class BurstTest {
         });
     directory = opened.getFirst();
     log = directory.log(name).orElseThrow();
+    log.setFlushListener(
+        () -> {
+          List<Runnable> waiting = List.copyOf(flushListeners);
+          flushListeners.clear();
+          waiting.forEach(Runnable::run);
+        });
+    host.tasks().start("server", this::serve);
+    // The first flush of a log does not use the journal.
+    new Client().send(produce(Then.ACKNOWLEDGES));
+    flushesBefore = directory.work().flushes();
+    lastCorrelationId = 0;
+    client = new Client();
   }
 
   @AfterEach
@@ -96,58 +113,81 @@ final class BurstTest {
   }
 
   @Test
-  void requestsThatArriveTogetherShareAFlushAndAWrite() {
-    connect(TaskKind.DEDICATED);
+  void requestsThatArriveTogetherShareAFlush() {
+
     arrive(produce(Then.ACKNOWLEDGES), produce(Then.ANSWERS_AT_ONCE), produce(Then.ACKNOWLEDGES));
     arrive(produce(Then.ACKNOWLEDGES));
-    assertThat(client.writes).containsExactly(List.of(1, 2, 3), List.of(4));
-    assertThat(directory.work().flushes()).isEqualTo(2);
+    assertThat(client.answered()).containsExactly(1, 2, 3, 4);
+    assertThat(directory.work().flushes() - flushesBefore).isEqualTo(2);
   }
 
   @Test
-  void aVirtualThreadLeavesTheFlushToTheFlusher() {
-    connect(TaskKind.VIRTUAL);
-    arrive(produce(Then.ACKNOWLEDGES), produce(Then.ACKNOWLEDGES));
-    assertThat(client.writes).containsExactly(List.of(1), List.of(2));
-    assertThat(directory.work().flushes()).isOne();
+  void readingGoesOnWhileTheDiskHangs() {
+    host.disk().faults().hang(Path.of("/data"));
+    for (int i = 0; i < 3; i++) {
+      arrive(produce(Then.ACKNOWLEDGES));
+    }
+    assertThat(log.logEndOffset()).isEqualTo(4);
+    assertThat(client.answered()).isEmpty();
+    host.disk().faults().thaw();
+    simulation.runFor(WHILE);
+    assertThat(client.answered()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aHandlerThatBlocksHoldsUpOnlyItsConnection() {
+    List<Client> others = Stream.generate(Client::new).limit(4).toList();
+    others.forEach(other -> other.send(produce(Then.ACKNOWLEDGES)));
+    arrive(produce(Then.BLOCKS), produce(Then.ACKNOWLEDGES));
+    others.forEach(other -> other.send(produce(Then.ACKNOWLEDGES)));
+    assertThat(others).allSatisfy(other -> assertThat(other.answered()).hasSize(2));
+    assertThat(client.answered()).isEmpty();
+    simulation.runFor(Duration.ofMinutes(1));
+    assertThat(client.answered()).containsExactly(5, 6);
+  }
+
+  @Test
+  void aClientThatDoesNotReadHoldsUpOnlyItself() {
+    client.isDeaf = true;
+    arrive(
+        Stream.generate(() -> produce(Then.ANSWERS_AT_LENGTH)).limit(200).toArray(byte[][]::new));
+    Client other = new Client();
+    other.send(produce(Then.ACKNOWLEDGES));
+    assertThat(other.answered()).containsExactly(201);
+    client.isDeaf = false;
+    simulation.runFor(WHILE);
+    assertThat(client.answered()).isEqualTo(IntStream.rangeClosed(1, 200).boxed().toList());
   }
 
   @Test
   void aReplyThatHasToWaitHoldsUpOnlyThoseAfterIt() {
-    connect(TaskKind.DEDICATED);
+
     arrive(produce(Then.ACKNOWLEDGES), produce(Then.NEVER_ANSWERS), produce(Then.ACKNOWLEDGES));
     arrive(produce(Then.ACKNOWLEDGES));
     assertThat(client.answered()).containsExactly(1);
-    assertThat(log.flushedOffset()).isEqualTo(4);
+    assertThat(log.flushedOffset()).isEqualTo(5);
   }
 
   @Test
   void aSlowFlushHoldsUpNoNewsOfOtherNodes() {
-    connect(TaskKind.DEDICATED);
+
     host.disk().faults().slow(Duration.ofHours(1));
     arrive(produce(Then.LOSES_ITS_LEADERSHIP));
-    simulation.runUntil(() -> !client.writes.isEmpty(), Duration.ofDays(1));
-    assertThat(log.flushedOffset()).isZero();
-    simulation.runUntil(() -> log.flushedOffset() == 1, Duration.ofDays(1));
-  }
-
-  @Test
-  void responsesStayInOrderWhenAHandlerWakesTheFlusher() {
-    connect(TaskKind.DEDICATED);
-    arrive(produce(Then.ACKNOWLEDGES), produce(Then.HANDS_OVER));
-    assertThat(client.answered()).containsExactly(1, 2);
+    simulation.runUntil(() -> !client.answered().isEmpty(), Duration.ofDays(1));
+    assertThat(log.flushedOffset()).isOne();
+    simulation.runUntil(() -> log.flushedOffset() == 2, Duration.ofDays(1));
   }
 
   @Test
   void aRequestOfAnotherApiMayWaitForTheFlush() {
-    connect(TaskKind.DEDICATED);
+
     arrive(produce(Then.ACKNOWLEDGES), heartbeat(), produce(Then.ACKNOWLEDGES));
     assertThat(client.answered()).containsExactly(1, 2, 3);
   }
 
   @Test
   void aRequestThatHasBegunToArriveHoldsUpNoEarlierOne() {
-    connect(TaskKind.DEDICATED);
+
     byte[] first = produce(Then.ACKNOWLEDGES);
     byte[] second = produce(Then.ACKNOWLEDGES);
     arrive(first, Arrays.copyOf(second, second.length - 1));
@@ -158,7 +198,7 @@ final class BurstTest {
 
   @Test
   void aPauseHoldsUpNoEarlierRequest() {
-    connect(TaskKind.DEDICATED);
+
     arrive(produce(Then.ACKNOWLEDGES), produce(Then.PAUSES), produce(Then.ACKNOWLEDGES));
     assertThat(client.answered()).containsExactly(1, 2);
     simulation.runFor(WHILE.multipliedBy(2));
@@ -167,47 +207,45 @@ final class BurstTest {
 
   @Test
   void theRequestsBeforeTheEndOfAConnectionAreAnswered() {
-    connect(TaskKind.DEDICATED);
+
     arrive(produce(Then.ACKNOWLEDGES), produce(Then.CLOSES), produce(Then.ACKNOWLEDGES));
     assertThat(client.answered()).containsExactly(1);
     assertThat(client.isClosed).isTrue();
-    assertThat(log.flushedOffset()).isEqualTo(log.logEndOffset()).isEqualTo(2);
+    assertThat(log.flushedOffset()).isEqualTo(log.logEndOffset()).isEqualTo(3);
   }
 
   @Test
   void recordsAreFlushedAlthoughTheirHandlerFails() {
-    connect(TaskKind.DEDICATED);
+
     arrive(produce(Then.THROWS));
-    assertThat(log.flushedOffset()).isOne();
+    assertThat(log.flushedOffset()).isEqualTo(2);
   }
 
   @Test
   void recordsAreFlushedAlthoughTheNextHeaderEndsTheConnection() {
-    connect(TaskKind.DEDICATED);
+
     byte[] noClientId =
         ByteBuffer.allocate(12).putInt(8).putShort(ApiKey.PRODUCE.id()).putShort(VERSION).array();
     arrive(produce(Then.ACKNOWLEDGES), noClientId);
     assertThat(client.isClosed).isTrue();
-    assertThat(log.flushedOffset()).isOne();
+    assertThat(log.flushedOffset()).isEqualTo(2);
   }
 
   @Test
-  void aBurstHasNoMoreRequestsThanMayBeOutstanding() {
-    connect(TaskKind.DEDICATED);
-    int count = 2 * ResponseQueue.MAX_OWED + 1;
-    // The first request is large enough for the read buffer to grow.
-    arrive(
-        frame(
-            ApiKey.PRODUCE, ProduceRequest.builder().transactionalId("x".repeat(10_000)).build()));
-    arrive(
-        IntStream.range(0, count).mapToObj(_ -> produce(Then.ACKNOWLEDGES)).toArray(byte[][]::new));
-    assertThat(client.answered()).isEqualTo(IntStream.rangeClosed(1, count + 1).boxed().toList());
-    assertThat(directory.work().flushes()).isBetween(3L, 4L);
+  void noMoreRequestsAreReadThanMayBeOutstanding() {
+    int count = 3 * ResponseQueue.MAX_OWED;
+    host.disk().faults().hang(Path.of("/data"));
+    arrive(Stream.generate(() -> produce(Then.ACKNOWLEDGES)).limit(count).toArray(byte[][]::new));
+    assertThat(log.logEndOffset()).isLessThanOrEqualTo(ResponseQueue.MAX_OWED + 3);
+    host.disk().faults().thaw();
+    simulation.runFor(WHILE);
+    assertThat(client.answered()).isEqualTo(IntStream.rangeClosed(1, count).boxed().toList());
   }
 
-  private void connect(TaskKind kind) {
+  private void serve() throws IOException {
     var shared =
         new ClientConnection.Shared(
+            new SharedReaders(host),
             new RequestMemory(1 << 20),
             new ReadBuffers(),
             new SendBuffers(),
@@ -218,23 +256,24 @@ final class BurstTest {
         new ListenerAuthenticator(
             host, ListenerSecurity.NONE, () -> ClusterImage.EMPTY, Optional.empty());
     var apis = new ApiRegistry(List.of(new Appending(), new AwaitingFlush()));
-    kind.start(
-        host.tasks(),
-        "connection",
-        () ->
-            new ClientConnection(
-                    client, host, kind, "PLAINTEXT", apis, logins.open(), shared, 1 << 20)
-                .run());
+    Net.Listener listener = host.net().listen(ADDRESS);
+    while (true) {
+      var connection =
+          new ClientConnection(
+              listener.accept(),
+              host,
+              TaskKind.DEDICATED,
+              "PLAINTEXT",
+              apis,
+              logins.open(),
+              shared,
+              1 << 20);
+      host.tasks().start("connection", connection::run);
+    }
   }
 
   private void arrive(byte[]... frames) {
-    ByteArrayOutputStream together = new ByteArrayOutputStream();
-    for (byte[] frame : frames) {
-      together.writeBytes(frame);
-    }
-    simulation.run(
-        host, "arrive", () -> client.arrivals.put(ByteBuffer.wrap(together.toByteArray())));
-    simulation.runFor(WHILE);
+    client.send(frames);
   }
 
   private byte[] produce(Then then) {
@@ -277,7 +316,8 @@ final class BurstTest {
     }
 
     @Override
-    public Reply handle(ProduceRequest request, RequestContext context) throws IOException {
+    public Reply handle(ProduceRequest request, RequestContext context)
+        throws IOException, InterruptedException {
       RecordBatchBuilder batch = new RecordBatchBuilder();
       batch.append(host.clock().wallMs(), null, new byte[10]);
       var connection = context.caller().connection();
@@ -292,8 +332,17 @@ final class BurstTest {
         case NEVER_ANSWERS -> whenFlushed(Long.MAX_VALUE);
         case ANSWERS_AT_ONCE -> new Reply.Now(ProduceResponse.builder().build());
         case LOSES_ITS_LEADERSHIP -> new Reply.Later(new FromOtherNodes());
-        case HANDS_OVER -> {
-          connection.flushes().handOver();
+        case ANSWERS_AT_LENGTH ->
+            new Reply.Now(
+                ProduceResponse.builder()
+                    .responses(
+                        List.of(
+                            ProduceResponse.TopicProduceResponse.builder()
+                                .name("x".repeat(30_000))
+                                .build()))
+                    .build());
+        case BLOCKS -> {
+          host.clock().sleep(Duration.ofMinutes(1));
           yield new Reply.Now(ProduceResponse.builder().build());
         }
         case THROWS -> throw new IllegalStateException("planted");
@@ -309,7 +358,13 @@ final class BurstTest {
       return new Reply.Later(
           new Reply.Answer() {
             @Override
-            public boolean awaitBriefly() {
+            public boolean needsTask() {
+              return false;
+            }
+
+            @Override
+            public boolean isReadyOrNotifies(Runnable listener) {
+              flushListeners.add(listener);
               return log.flushedOffset() >= offset;
             }
 
@@ -323,10 +378,6 @@ final class BurstTest {
   }
 
   private static final class FromOtherNodes implements Reply.Answer {
-    @Override
-    public boolean awaitsOtherNodes() {
-      return true;
-    }
 
     @Override
     public ApiMessage await() {
@@ -349,63 +400,59 @@ final class BurstTest {
     }
   }
 
-  private static final class Client implements Net.Connection {
-    final Mailbox<ByteBuffer> arrivals = new Mailbox<>();
-
-    /// The correlation ids of the responses in each write.
-    final List<List<Integer>> writes = new ArrayList<>();
-
+  private final class Client {
+    private final Mailbox<ByteBuffer> outgoing = new Mailbox<>();
+    private final List<Integer> answered = new ArrayList<>();
+    boolean isDeaf;
     boolean isClosed;
-    private ByteBuffer arrived = ByteBuffer.allocate(0);
 
+    Client() {
+      simulation.runFor(WHILE);
+      clients.tasks().start("client", this::write);
+    }
+
+    /// The correlation ids of the responses.
     List<Integer> answered() {
-      return writes.stream().flatMap(List::stream).toList();
+      return answered;
     }
 
-    @Override
-    public Net.Endpoint remote() {
-      return new Net.Endpoint("client", 0);
+    void send(byte[]... frames) {
+      ByteArrayOutputStream together = new ByteArrayOutputStream();
+      Stream.of(frames).forEach(together::writeBytes);
+      simulation.run(clients, "send", () -> outgoing.put(ByteBuffer.wrap(together.toByteArray())));
+      simulation.runFor(WHILE);
     }
 
-    @Override
-    public int read(ByteBuffer target) throws IOException {
-      if (!arrived.hasRemaining()) {
-        try {
-          ByteBuffer next = arrivals.take();
-          if (next == null) {
-            return -1;
+    private void write() throws IOException, InterruptedException {
+      Net.Connection socket = clients.net().connect(ADDRESS, Deadline.NEVER);
+      clients.tasks().start("responses", () -> read(socket));
+      for (ByteBuffer next = outgoing.take(); next != null; next = outgoing.take()) {
+        socket.write(next);
+      }
+    }
+
+    private void read(Net.Connection socket) throws InterruptedException {
+      try {
+        while (true) {
+          int size = read(socket, Integer.BYTES).getInt(0);
+          while (isDeaf) {
+            clients.clock().sleep(Duration.ofSeconds(1));
           }
-          arrived = next;
-        } catch (InterruptedException e) {
-          throw new InterruptedIOException();
+          answered.add(read(socket, size).getInt(0));
+        }
+      } catch (IOException e) {
+        isClosed = true;
+      }
+    }
+
+    private static ByteBuffer read(Net.Connection socket, int size) throws IOException {
+      ByteBuffer bytes = ByteBuffer.allocate(size);
+      while (bytes.hasRemaining()) {
+        if (socket.read(bytes) < 0) {
+          throw new EOFException();
         }
       }
-      int count = Math.min(target.remaining(), arrived.remaining());
-      target.put(arrived.slice(arrived.position(), count));
-      arrived.position(arrived.position() + count);
-      return count;
-    }
-
-    /// No small response is split across buffers.
-    @Override
-    public void write(ByteBuffer... sources) {
-      List<Integer> ids = new ArrayList<>();
-      for (ByteBuffer frames : sources) {
-        for (int at = frames.position(); at < frames.limit(); at += 4 + frames.getInt(at)) {
-          ids.add(frames.getInt(at + 4));
-        }
-      }
-      writes.add(ids);
-    }
-
-    @Override
-    public void send(Disk.File file, long position, long count) {
-      throw new UnsupportedOperationException("no response of these tests has records");
-    }
-
-    @Override
-    public void close() {
-      isClosed = true;
+      return bytes;
     }
   }
 }

@@ -1,0 +1,248 @@
+package io.millrace.listeners.net;
+
+import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import io.millrace.host.Poller;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// One task that serves the producers of many connections. A pass takes all requests that have
+/// arrived, so that they share a round of the flusher, and sends all responses that are ready.
+///
+/// Handlers are plain code, and may wait. If one does, its task keeps only that connection, and a
+/// new task takes over the others ([#replace]). So the fields without a lock belong to the task
+/// that leads, and it does not touch them during a turn.
+final class SharedReader {
+  /// How often waiting replies are checked for their timeouts.
+  private static final Duration REVIEW = Duration.ofMillis(50);
+
+  /// A long pass wakes the flusher after this many connections.
+  private static final int MAX_UNFLUSHED = 64;
+
+  /// A connection, for as long as this reader serves it.
+  abstract static class Member {
+    private final AtomicBoolean isSignalled = new AtomicBoolean();
+    private Poller.@Nullable Watch watch;
+    private boolean isGone;
+    private boolean isDue;
+    private boolean isReadable;
+
+    /// Returns null if the connection cannot be watched.
+    abstract Poller.@Nullable Watch watch(Poller poller, Runnable onReadable);
+
+    /// Sends the responses that are ready, and handles the requests that have arrived. Returns
+    /// false if the connection's own task has to continue.
+    abstract boolean serve(boolean isReadable);
+
+    /// Starts the flushes that its requests have deferred.
+    abstract void flush();
+
+    /// Whether a reply has to be waited for by a task of its own.
+    abstract boolean isOverdue();
+
+    abstract boolean hasReplies();
+
+    /// Ends the watch, and lets the connection's own task continue.
+    abstract void giveBack();
+  }
+
+  private final Host host;
+  private final String name;
+  private final Poller poller;
+  private final Runnable onBusy;
+  private final Queue<Member> signalled = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger load = new AtomicInteger();
+
+  /// Odd during the turn of a connection.
+  private final AtomicLong turn = new AtomicLong();
+
+  private final AtomicBoolean isAsleep = new AtomicBoolean();
+  private final Semaphore ended = new Semaphore(0);
+  private volatile boolean isStopped;
+
+  private final Set<Member> members = new LinkedHashSet<>();
+  private final ArrayDeque<Member> due = new ArrayDeque<>();
+  private final List<Member> unflushed = new ArrayList<>();
+  private Deadline review = Deadline.NEVER;
+  private volatile @Nullable Member current;
+
+  /// @param onBusy is called when a turn has begun
+  SharedReader(Host host, String name, Poller poller, Runnable onBusy) {
+    this.host = host;
+    this.name = name;
+    this.poller = poller;
+    this.onBusy = onBusy;
+    host.tasks().startDedicated(name, this::lead);
+  }
+
+  /// The number of its connections.
+  int load() {
+    return load.get();
+  }
+
+  /// Counts a connection that will join with its first [#signal].
+  void reserve() {
+    load.incrementAndGet();
+  }
+
+  /// Gives a connection a turn soon. Any task may call this.
+  void signal(Member member) {
+    if (member.isSignalled.compareAndSet(false, true)) {
+      signalled.add(member);
+      if (isAsleep.get() && isAsleep.compareAndSet(true, false)) {
+        poller.wake();
+      }
+    }
+  }
+
+  /// Changes when a turn begins or ends.
+  long turn() {
+    return turn.get();
+  }
+
+  /// Starts a new task for the other connections, if that turn is still in progress.
+  void replace(long stalledTurn) {
+    if (stalledTurn % 2 == 1 && turn.compareAndSet(stalledTurn, stalledTurn + 1)) {
+      host.tasks()
+          .startDedicated(
+              name,
+              () -> {
+                remove(Objects.requireNonNull(current));
+                lead();
+              });
+    }
+  }
+
+  /// Lets the calling task wait in the turn of this connection.
+  void stepAside(Member member) {
+    long now = turn.get();
+    if (member.equals(current)) {
+      replace(now);
+    }
+  }
+
+  private void lead() throws IOException {
+    while (!isStopped) {
+
+      for (Member next = due.poll(); next != null; next = due.poll()) {
+        if (!next.isGone && !takeTurn(next)) {
+          return;
+        }
+      }
+      flush();
+      awaitWork();
+    }
+    poller.close();
+    ended.release();
+  }
+
+  /// Returns false if another task leads by now.
+  private boolean takeTurn(Member member) {
+    boolean isReadable = member.isReadable;
+    member.isDue = false;
+    member.isReadable = false;
+    current = member;
+    long own = turn.incrementAndGet();
+    onBusy.run();
+    boolean stays = member.serve(isReadable);
+    if (!turn.compareAndSet(own, own + 1)) {
+      member.giveBack();
+      return false;
+    }
+    if (!stays) {
+      remove(member);
+      member.giveBack();
+    } else if (isReadable && unflushed.add(member) && unflushed.size() >= MAX_UNFLUSHED) {
+      flush();
+    }
+    return true;
+  }
+
+  private void flush() {
+    if (!unflushed.isEmpty() && review.isNever()) {
+      review = host.clock().deadlineIn(REVIEW);
+    }
+    unflushed.forEach(Member::flush);
+    unflushed.clear();
+  }
+
+  private void awaitWork() throws IOException {
+    if (host.clock().isPast(review)) {
+      reviewReplies();
+    }
+    isAsleep.set(true);
+    poller.poll(signalled.isEmpty() ? review : host.clock().deadlineIn(Duration.ZERO));
+    isAsleep.set(false);
+    for (Member next = signalled.poll(); next != null; next = signalled.poll()) {
+      next.isSignalled.set(false);
+      if (next.watch != null) {
+        schedule(next);
+      } else if (!next.isGone) {
+        admit(next);
+      }
+    }
+  }
+
+  private void admit(Member member) {
+    Runnable onReadable =
+        () -> {
+          member.isReadable = true;
+          schedule(member);
+        };
+    member.watch = member.watch(poller, onReadable);
+    if (member.watch == null) {
+      remove(member);
+      member.giveBack();
+    } else {
+      members.add(member);
+      onReadable.run();
+    }
+  }
+
+  private void schedule(Member member) {
+    if (!member.isDue) {
+      member.isDue = true;
+      due.add(member);
+    }
+  }
+
+  private void reviewReplies() {
+    for (Member each : members.stream().filter(Member::isOverdue).toList()) {
+      remove(each);
+      each.giveBack();
+    }
+    review =
+        members.stream().anyMatch(Member::hasReplies)
+            ? host.clock().deadlineIn(REVIEW)
+            : Deadline.NEVER;
+  }
+
+  private void remove(Member member) {
+    member.isGone = true;
+    members.remove(member);
+    load.decrementAndGet();
+    if (member.watch != null) {
+      member.watch.end();
+    }
+  }
+
+  /// Ends the task. All connections must have left.
+  void stop() throws InterruptedException {
+    isStopped = true;
+    poller.wake();
+    ended.acquire();
+  }
+}

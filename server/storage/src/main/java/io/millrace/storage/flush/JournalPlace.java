@@ -1,0 +1,113 @@
+package io.millrace.storage.flush;
+
+import io.millrace.host.Disk;
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.file.SmallFile;
+import io.millrace.storage.health.LogDirectoryException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Where the [Journal] of a log directory is: in that directory, or below `log.journal.dir`.
+///
+/// While a journal elsewhere may have records, the file `millrace-journal-place` of the log
+/// directory has three lines: the journal's id, its directory, and the log directory. So a start
+/// finds the journal whatever the settings say by then, and notices if it is gone.
+public record JournalPlace(Path logDirectory, Path directory) {
+  public static final String FILE = Journal.FILE + "place";
+
+  /// A journal that a crash has left.
+  ///
+  /// @param id [JournalFrame#NO_ID] if it is in the log directory, where any journal is the right
+  ///   one
+  public record Left(JournalPlace place, long id) {}
+
+  public static JournalPlace in(Path logDirectory) {
+    return new JournalPlace(logDirectory, logDirectory);
+  }
+
+  /// The name depends on the path too, because a copy of a log directory has the same id.
+  public static JournalPlace below(Path root, Path logDirectory, Uuid directoryId) {
+    String name =
+        "journal-" + directoryId + "-" + Integer.toHexString(nameOf(logDirectory).hashCode());
+    return new JournalPlace(logDirectory, root.resolve(name));
+  }
+
+  private static String nameOf(Path path) {
+    return path.toAbsolutePath().normalize().toString();
+  }
+
+  public boolean isApart() {
+    return !directory.equals(logDirectory);
+  }
+
+  /// Creates the directory, durably, and removes a journal that is no longer needed. Call after the
+  /// replay.
+  public void prepare(Disk disk) throws IOException {
+    if (!isApart()) {
+      return;
+    }
+    List<Path> missing = new ArrayList<>();
+    for (Path each = directory.toAbsolutePath();
+        !disk.exists(each);
+        each = SmallFile.directoryOf(each)) {
+      missing.add(each);
+    }
+    disk.createDirectories(directory);
+    for (Path each : missing) {
+      disk.forceDirectory(SmallFile.directoryOf(each));
+    }
+    Journal.delete(disk, directory, 0);
+  }
+
+  /// Records the place, durably, before the journal gets its first frame.
+  void mark(Disk disk, long id) throws IOException {
+    if (isApart()) {
+      SmallFile.replace(
+          disk,
+          logDirectory.resolve(FILE),
+          id + "\n" + nameOf(directory) + "\n" + nameOf(logDirectory) + "\n");
+    }
+  }
+
+  /// Records, durably, that all records of the journal are forced in their segments.
+  public void unmark(Disk disk) throws IOException {
+    if (isApart()) {
+      disk.delete(logDirectory.resolve(FILE));
+      disk.forceDirectory(logDirectory);
+    }
+  }
+
+  /// Finds the journal to replay. Throws a [LogDirectoryException] if it cannot be reached, or
+  /// belongs to the directory that this one is a copy of.
+  public static Left find(Disk disk, Path logDirectory) throws IOException {
+    Path file = logDirectory.resolve(FILE);
+    List<String> lines =
+        SmallFile.readText(disk, file).map(text -> text.lines().toList()).orElse(null);
+    if (lines == null) {
+      return new Left(in(logDirectory), JournalFrame.NO_ID);
+    }
+    String remedy =
+        "Copy the files of its journal into " + logDirectory + ", and delete " + FILE + " there";
+    Left left;
+    try {
+      left =
+          new Left(
+              new JournalPlace(logDirectory, Path.of(lines.get(1))), Long.parseLong(lines.get(0)));
+      if (!lines.get(2).equals(nameOf(logDirectory))) {
+        throw new LogDirectoryException(
+            "%s was copied or moved from %s without a clean shutdown, and its last records are in %s. %s"
+                .formatted(logDirectory, lines.get(2), lines.get(1), remedy));
+      }
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new LogDirectoryException(file + " is damaged. " + remedy);
+    }
+    if (!disk.isDirectory(left.place.directory)) {
+      throw new LogDirectoryException(
+          "The last records of %s are in its journal, but %s is missing. Mount that disk. If it is lost, create that directory: other replicas then repair the logs"
+              .formatted(logDirectory, left.place.directory));
+    }
+    return left;
+  }
+}
