@@ -57,7 +57,7 @@ final class DamageFeature implements Feature {
     SimulatedDisk disk = node.host().disk();
     disk.setCapacity(1L << 40);
     SortedMap<String, List<Path>> byKind = new TreeMap<>();
-    for (Path file : disk.files(Path.of("/data"))) {
+    for (Path file : disk.files(Path.of("/"))) {
       if (!usedPositions(disk.content(file).orElseThrow()).isEmpty()) {
         byKind
             .computeIfAbsent(

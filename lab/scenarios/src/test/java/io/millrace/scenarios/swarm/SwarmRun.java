@@ -61,6 +61,7 @@ public final class SwarmRun {
       addIf(hasBackup ? 100 : 0, () -> new BackupFeature(world));
     }
     features.add(new NodesFeature(world));
+    addIf(50, () -> new WritePathFeature(world));
     SortedMap<String, SimulatedProgram.Body> bodies =
         new TreeMap<>(Map.of(OPERATOR, this::operate));
     for (Feature feature : features) {
