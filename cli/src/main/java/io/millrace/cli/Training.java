@@ -4,23 +4,22 @@ import io.millrace.connection.ApiConnection;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.connection.SupportedVersions;
 import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.protocol.ApiMessage;
-import io.millrace.protocol.RecordData;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
-import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.InitProducerIdRequest;
+import io.millrace.protocol.message.InitProducerIdResponse;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataResponse;
-import io.millrace.protocol.message.ProduceRequest;
-import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.protocol.message.ProduceResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,13 +28,18 @@ import java.util.List;
 /// client in the same process produces and consumes. Then a cluster node starts, to load the
 /// consensus engine too. Started by `bin/millrace aot-cache`.
 final class Training {
-  private static final String TOPIC = "training";
+  private static final String TOPIC = TrainingRequests.TOPIC;
   private static final int CONNECT_ATTEMPTS = 200;
   private static final Duration CONNECT_PAUSE = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_RESPONSE = 16 << 20;
   private static final int METADATA_ATTEMPTS = 100;
-  private static final int ROUNDS = 300;
+
+  /// The JVM keeps the profile of a method that has run some thousand times.
+  private static final int ROUNDS = 6_000;
+
+  /// On a slow disk fewer rounds have to do.
+  private static final Duration MAX_LOAD_TIME = Duration.ofSeconds(8);
 
   private final Clock clock;
   private final ApiConnection connection;
@@ -51,8 +55,12 @@ final class Training {
     Host host = new JdkHost((task, failure) -> failure.printStackTrace());
     try (ConnectionPool pool = new ConnectionPool(host, "training", MAX_RESPONSE)) {
       int port = freePort();
-      launch(args[0], "listeners=PLAINTEXT://127.0.0.1:" + port);
-      new Training(host.clock(), connect(host, pool, port)).run();
+      launch(
+          args[0],
+          "listeners=PLAINTEXT://127.0.0.1:" + port,
+          "num.partitions=" + TrainingRequests.PARTITIONS);
+      Training consumer = new Training(host.clock(), connect(host, pool, port));
+      new Training(host.clock(), connect(host, pool, port)).produceFor(consumer);
       startVoter(host, pool, args[0] + "-voter");
     } catch (IOException | RuntimeException e) {
       System.err.println("The requests of the training run failed: " + e);
@@ -108,13 +116,23 @@ final class Training {
     return connection.call(api, (short) version, request, clock.deadlineIn(TIMEOUT));
   }
 
-  private void run() throws IOException {
+  private void produceFor(Training consumer) throws IOException {
     SupportedVersions.of(connection, clock.deadlineIn(TIMEOUT));
     Uuid topicId = awaitTopic();
-    ask(ApiKey.INIT_PRODUCER_ID, 5, InitProducerIdRequest.builder().transactionalId(null).build());
-    for (int round = 0; round < ROUNDS; round++) {
-      ask(ApiKey.PRODUCE, 13, produce(topicId));
-      ask(ApiKey.FETCH, 17, fetch(topicId, round));
+    var producer =
+        (InitProducerIdResponse)
+            ask(
+                ApiKey.INIT_PRODUCER_ID,
+                5,
+                InitProducerIdRequest.builder().transactionalId(null).build());
+    TrainingRequests requests = new TrainingRequests(topicId, producer.producerId());
+    Deadline end = clock.deadlineIn(MAX_LOAD_TIME);
+    for (int round = 0; round < ROUNDS && !clock.isPast(end); round++) {
+      // Clients use both encodings: the flexible one, and the one before it.
+      int version = round % 3 == 0 ? 7 : 13;
+      requests.check(
+          (ProduceResponse) ask(ApiKey.PRODUCE, version, requests.produce(round, clock.wallMs())));
+      requests.check((FetchResponse) consumer.ask(ApiKey.FETCH, 17, requests.fetch()));
     }
   }
 
@@ -128,53 +146,11 @@ final class Training {
     for (int attempt = 0; attempt < METADATA_ATTEMPTS; attempt++) {
       MetadataResponse response = (MetadataResponse) ask(ApiKey.METADATA, 13, request);
       MetadataResponse.MetadataResponseTopic topic = response.topics().getFirst();
-      if (topic.errorCode() == 0 && topic.partitions().getFirst().leaderId() >= 0) {
+      if (topic.errorCode() == 0
+          && topic.partitions().stream().allMatch(each -> each.leaderId() >= 0)) {
         return topic.topicId();
       }
     }
     throw new IOException("topic " + TOPIC + " did not get a leader");
-  }
-
-  private static ApiMessage produce(Uuid topicId) {
-    byte[] value = "a value of some length, for good measure".getBytes(StandardCharsets.US_ASCII);
-    RecordData records =
-        new RecordData.Buffer(
-            new RecordBatchBuilder().append(System.currentTimeMillis(), null, value).build());
-    return ProduceRequest.builder()
-        .acks((short) -1)
-        .timeoutMs(10_000)
-        .topicData(
-            List.of(
-                ProduceRequest.TopicProduceData.builder()
-                    .topicId(topicId)
-                    .partitionData(
-                        List.of(
-                            ProduceRequest.PartitionProduceData.builder()
-                                .index(0)
-                                .records(records)
-                                .build()))
-                    .build()))
-        .build();
-  }
-
-  private static ApiMessage fetch(Uuid topicId, long offset) {
-    return FetchRequest.builder()
-        .maxWaitMs(100)
-        .minBytes(1)
-        .maxBytes(1 << 20)
-        .sessionEpoch(-1)
-        .topics(
-            List.of(
-                FetchRequest.FetchTopic.builder()
-                    .topicId(topicId)
-                    .partitions(
-                        List.of(
-                            FetchRequest.FetchPartition.builder()
-                                .partition(0)
-                                .fetchOffset(offset)
-                                .partitionMaxBytes(1 << 20)
-                                .build()))
-                    .build()))
-        .build();
   }
 }
