@@ -114,6 +114,8 @@ final class Batch {
     Batch head = only(first);
     Batch tail = only(second);
     tail.memory = memory - head.memory;
+    head.mayBeStored = mayBeStored;
+    tail.mayBeStored = mayBeStored;
     head.sequence = sequence;
     tail.sequence =
         sequence == NO_SEQUENCE ? NO_SEQUENCE : RecordBatches.incrementSequence(sequence, half);

@@ -422,11 +422,15 @@ final class PartitionQueue {
           && batch.mayBeStored
           && again.isEmpty()
           && identity.transactionalId() == null) {
-        fail(batch, undecided(outcome), news);
+        fail(
+            batch, undecided("no longer knows its sequence number (" + outcome.code() + ")"), news);
       } else if (outcome.isTooLarge() && batch.count() > 1) {
         // At least half of the rejected size, or one large record would make all batches small.
         batchBytes = Math.max(1, Math.min(batchBytes, batch.size() / 2));
         again.addAll(batch.halves());
+      } else if (isPartlyBad(batch, outcome) && batch.mayBeStored && !hasGap) {
+        // Brokers validate before they deduplicate, and the rules may have changed in between.
+        fail(batch, undecided("refuses the repeated batch: " + outcome.describe()), news);
       } else if (isPartlyBad(batch, outcome)) {
         again.add(withoutBad(batch, outcome, news));
       } else if (outcome.canBeRetried() && !isLate && identity.transactionalId() == null) {
@@ -453,10 +457,10 @@ final class PartitionQueue {
     return Next.NOTHING;
   }
 
-  private ClientException undecided(Outcome outcome) {
+  private ClientException undecided(String brokerReaction) {
     return new ClientException.TimedOut(
-        "a record for %s may or may not be stored: its acknowledgement was lost, and the broker no longer knows its sequence number (%s)"
-            .formatted(partition, outcome.code()),
+        "a record for %s may or may not be stored: its acknowledgement was lost, and the broker %s"
+            .formatted(partition, brokerReaction),
         true,
         null);
   }

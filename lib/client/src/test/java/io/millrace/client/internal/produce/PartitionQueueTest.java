@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class PartitionQueueTest {
   private static final SerializedRecord RECORD =
@@ -206,5 +208,28 @@ final class PartitionQueueTest {
     queue.returned(sent.getLast(), refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false);
     assertThat(sent.getFirst().receipt(0)).isCompletedExceptionally();
     assertThat(sent.getLast().receipt(0)).isNotDone();
+  }
+
+  /// A setting of the topic has changed after the first attempt was stored.
+  @ParameterizedTest
+  @EnumSource(names = {"INVALID_RECORD", "MESSAGE_TOO_LARGE"})
+  void noPartOfARefusedRetryIsSentUnderANewEpoch(ErrorCode code) {
+    PartitionQueue large = queue(1 << 20);
+    large.moveTo(this);
+    CompletableFuture<Receipt> valid = new CompletableFuture<>();
+    large.append(RECORD, valid);
+    large.append(RECORD, new CompletableFuture<>());
+    PartitionQueue.Shipment first = next(large);
+    large.returned(first.batch(), Outcome.lost("cut off"), false);
+    large.resume();
+    large.returned(next(large).batch(), new Outcome(code, -1, null, List.of(1)), false);
+    while (large.resume()) {
+      PartitionQueue.Shipment part = next(large);
+      assertThat(part.producer()).isEqualTo(first.producer());
+      large.returned(part.batch(), refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false);
+    }
+    assertThat(valid.exceptionNow())
+        .isInstanceOfSatisfying(
+            ClientException.TimedOut.class, e -> assertThat(e.mayHaveHappened()).isTrue());
   }
 }
