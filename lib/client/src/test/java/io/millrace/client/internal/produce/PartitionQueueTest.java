@@ -220,6 +220,7 @@ final class PartitionQueueTest {
     large.append(RECORD, valid);
     large.append(RECORD, new CompletableFuture<>());
     PartitionQueue.Shipment first = next(large);
+    assertThat(first.batch().bytes(first.producer()).remaining()).isPositive();
     large.returned(first.batch(), Outcome.lost("cut off"), false);
     large.resume();
     large.returned(next(large).batch(), new Outcome(code, -1, null, List.of(1)), false);
