@@ -83,17 +83,23 @@ public enum BrokerKind {
   /// @param settings names from `server.properties` with values, which override those of the kind
   public NodeProcess create(Repository repository, Path folder, Map<String, String> settings)
       throws IOException {
-return create(repository, folder, settings, Map.of());
-}
+    return create(repository, folder, settings, Map.of());
+  }
 
-/// The same with additional environment variables.
-NodeProcess create(Repository repository, Path folder, Map<String, String> settings, Map<String, String> environment) throws IOException {
+  /// The same with additional environment variables.
+  NodeProcess create(
+      Repository repository,
+      Path folder,
+      Map<String, String> settings,
+      Map<String, String> environment)
+      throws IOException {
     NodeAddress address = NodeAddress.free(1).getFirst();
     var all = new TreeMap<>(settings());
     all.putAll(settings);
     Files.createDirectories(folder);
     if (!millrace) {
-      return process(address, KafkaPeer.alone(repository, address, folder, all), folder, environment);
+      return process(
+          address, KafkaPeer.alone(repository, address, folder, all), folder, environment);
     }
     all.putIfAbsent("listeners", "PLAINTEXT://" + address.bootstrap());
     return process(address, program(repository, folder, all), folder, environment);
@@ -106,11 +112,16 @@ NodeProcess create(Repository repository, Path folder, Map<String, String> setti
   /// @param settings the settings of every node; `{id}` in a value stands for the id of the node
   public LocalCluster createCluster(
       Repository repository, Path folder, Map<String, String> settings) throws IOException {
-return createCluster(repository, folder, settings, Map.of());
-}
+    return createCluster(repository, folder, settings, Map.of());
+  }
 
-/// The same with additional environment variables.
-LocalCluster createCluster(Repository repository, Path folder, Map<String, String> settings, Map<String, String> environment) throws IOException {
+  /// The same with additional environment variables.
+  LocalCluster createCluster(
+      Repository repository,
+      Path folder,
+      Map<String, String> settings,
+      Map<String, String> environment)
+      throws IOException {
     List<NodeAddress> cluster = NodeAddress.free(ClusterView.NODES);
     List<NodeProcess> nodes = new ArrayList<>();
     for (NodeAddress address : cluster) {
@@ -146,7 +157,12 @@ LocalCluster createCluster(Repository repository, Path folder, Map<String, Strin
         : NodeProgram.millrace(repository.launcher(), data, settings);
   }
 
-  private static NodeProcess process(NodeAddress address, NodeProgram program, Path folder, Map<String, String> environment) {
-    return new NodeProcess(address, program.within(List.of(), environment), folder, new NodeLog(folder.resolve("server.log")));
+  private static NodeProcess process(
+      NodeAddress address, NodeProgram program, Path folder, Map<String, String> environment) {
+    return new NodeProcess(
+        address,
+        program.within(List.of(), environment),
+        folder,
+        new NodeLog(folder.resolve("server.log")));
   }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Draws a [Chart] from the samples of earlier comparisons.
@@ -22,14 +21,14 @@ final class ChartCommand implements Callable<Integer> {
       description = "Files of JSON lines from compare. The chart has the medians over all of them.")
   private List<Path> files = List.of();
 
-@Mixin private ChartOptions charts = new ChartOptions();
+  @Mixin private ChartOptions charts = new ChartOptions();
 
   @Override
   public Integer call() throws IOException {
-if (charts.files().isEmpty()) {
-System.err.println("No chart is named. Add --chart FILE or --latency-chart FILE.");
-return 2;
-}
+    if (charts.files().isEmpty()) {
+      System.err.println("No chart is named. Add --chart FILE or --latency-chart FILE.");
+      return 2;
+    }
     for (Path file : files) {
       if (!Files.isRegularFile(file)) {
         System.err.println(file + " is not a file. Results are in lab/bench/target/results.");
@@ -43,13 +42,15 @@ return 2;
       System.err.println(e.getMessage());
       return 2;
     }
-for (var chart : charts.files().entrySet()) {
-if (!chart.getKey().hasData(results)) {
-System.err.printf("No shape for %s was measured in %s. Run compare --only shapes.%n", chart.getValue(), files);
-return 2;
-}
-chart.getKey().write(results, chart.getValue());
-}
+    for (var chart : charts.files().entrySet()) {
+      if (!chart.getKey().hasData(results)) {
+        System.err.printf(
+            "No shape for %s was measured in %s. Run compare --only shapes.%n",
+            chart.getValue(), files);
+        return 2;
+      }
+      chart.getKey().write(results, chart.getValue());
+    }
     return 0;
   }
 }

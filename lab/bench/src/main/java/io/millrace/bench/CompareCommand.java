@@ -1,14 +1,10 @@
 package io.millrace.bench;
 
-import java.util.Optional;
 import io.millrace.bench.cloud.SlowFsync;
 import io.millrace.bench.peer.Repository;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +52,8 @@ final class CompareCommand implements Callable<Integer> {
     FAILOVER_TUNED,
     CONTROLLER,
     REPLICATION,
-    CLUSTER_PARTITIONS, MOVES,
+    CLUSTER_PARTITIONS,
+    MOVES,
     /// Stands for all parts after it, each of which runs the [Shape] of its name.
     SHAPES,
     SMALL_BATCHES,
@@ -167,8 +165,10 @@ final class CompareCommand implements Callable<Integer> {
       description = "Partitions with three replicas each. Default: ${DEFAULT-VALUE}.")
   private int clusterPartitions = 2000;
 
-@Option(names = "--move-rate", description = "Throttle of moves in MB/s per node, 0 for none. Default: ${DEFAULT-VALUE}.")
-private int moveRate = 50;
+  @Option(
+      names = "--move-rate",
+      description = "Throttle of moves in MB/s per node, 0 for none. Default: ${DEFAULT-VALUE}.")
+  private int moveRate = 50;
 
   @Option(
       names = "--warm-seconds",
@@ -181,10 +181,12 @@ private int moveRate = 50;
           "Measured time of each shape but steady and pipeline. Default: ${DEFAULT-VALUE}.")
   private int shapeSeconds = 8;
 
-@Mixin private ChartOptions charts = new ChartOptions();
+  @Mixin private ChartOptions charts = new ChartOptions();
 
-@Option(names = "--cloud", description = "Imitates a network volume: " + SlowFsync.EFFECT + ". Needs cc.")
-private boolean cloud;
+  @Option(
+      names = "--cloud",
+      description = "Imitates a network volume: " + SlowFsync.EFFECT + ". Needs cc.")
+  private boolean cloud;
 
   @Option(
       names = "--work",
@@ -205,7 +207,7 @@ private boolean cloud;
   private @Nullable Path after;
 
   private final Repository repository = Repository.find();
-private Map<String, String> environment = Map.of();
+  private Map<String, String> environment = Map.of();
 
   @Override
   public Integer call() throws Exception {
@@ -216,8 +218,14 @@ private Map<String, String> environment = Map.of();
       }
     }
     only = only.stream().flatMap(name -> name.members().stream()).toList();
-Optional<String> problem = charts.problemWith(only.stream().filter(PartName::isShape).map(name -> Shape.valueOf(name.name())).toList());
-if (problem.isPresent()) { System.err.println(problem.get());
+    Optional<String> problem =
+        charts.problemWith(
+            only.stream()
+                .filter(PartName::isShape)
+                .map(name -> Shape.valueOf(name.name()))
+                .toList());
+    if (problem.isPresent()) {
+      System.err.println(problem.get());
       return 2;
     }
     if (warmSeconds < 0 || shapeSeconds < 1) {
@@ -227,7 +235,9 @@ if (problem.isPresent()) { System.err.println(problem.get());
       return 2;
     }
     if (latencySeconds < 1 || moveRate < 0) {
-System.err.printf("--latency-seconds is %d and --move-rate %d. They must be at least 1 and 0.%n", latencySeconds, moveRate);
+      System.err.printf(
+          "--latency-seconds is %d and --move-rate %d. They must be at least 1 and 0.%n",
+          latencySeconds, moveRate);
       return 2;
     }
     if (before != null) {
@@ -237,12 +247,14 @@ System.err.printf("--latency-seconds is %d and --move-rate %d. They must be at l
     Path target = repository.root().resolve("lab/bench/target");
     Path folder = target.resolve(cloud ? "results/cloud" : "results");
     Path runs = work.toString().isEmpty() ? target.resolve("run") : work.toAbsolutePath();
-if (cloud) {
-try { environment = SlowFsync.build("cc", runs); } catch (IOException e) {
-System.err.println("--cloud: " + e.getMessage());
-return 2;
-}
-}
+    if (cloud) {
+      try {
+        environment = SlowFsync.build("cc", runs);
+      } catch (IOException e) {
+        System.err.println("--cloud: " + e.getMessage());
+        return 2;
+      }
+    }
     var results = new Results(folder.resolve(stamp + ".jsonl"));
     Map<PartName, Job> parts = jobs();
     if (parts.containsKey(PartName.START) || parts.containsKey(PartName.PARTITIONS)) {
@@ -266,11 +278,12 @@ return 2;
             + table
             + "\nEvery sample: "
             + folder.resolve(stamp + ".jsonl"));
-for (var chart : charts.files().entrySet()) {
-if (chart.getKey().hasData(results)) {
-chart.getKey().write(results, chart.getValue());
-System.out.println("Chart: " + chart.getValue());
-}}
+    for (var chart : charts.files().entrySet()) {
+      if (chart.getKey().hasData(results)) {
+        chart.getKey().write(results, chart.getValue());
+        System.out.println("Chart: " + chart.getValue());
+      }
+    }
     return complete ? 0 : 1;
   }
 
@@ -313,7 +326,8 @@ System.out.println("Chart: " + chart.getValue());
 
   private Job clustered(ClusterPart part) {
     return (kind, folder, recorder) -> {
-      try (var cluster = kind.createCluster(checkoutOf(kind), folder, part.settings(), environment)) {
+      try (var cluster =
+          kind.createCluster(checkoutOf(kind), folder, part.settings(), environment)) {
         part.run(cluster, recorder);
       }
     };
@@ -346,7 +360,9 @@ System.out.println("Chart: " + chart.getValue());
       case CONTROLLER -> clustered(new ControllerPart(metadataPartitions, kills));
       case REPLICATION -> clustered(new ReplicationPart(repository, size, idle));
       case CLUSTER_PARTITIONS -> clustered(new ClusterPartitionsPart(clusterPartitions));
-case MOVES -> clustered(new MovesPart(Duration.ofSeconds(warmSeconds), measured, moveRate * 1_000_000L));
+      case MOVES ->
+          clustered(
+              new MovesPart(Duration.ofSeconds(warmSeconds), measured, moveRate * 1_000_000L));
       case SMALL_BATCHES,
           WIDE,
           SINGLE,
@@ -439,7 +455,7 @@ case MOVES -> clustered(new MovesPart(Duration.ofSeconds(warmSeconds), measured,
         """
         .formatted(
             repository.kafkaVersion(),
-cloud ? load + "; " + SlowFsync.EFFECT : load,
+            cloud ? load + "; " + SlowFsync.EFFECT : load,
             rounds,
             Runtime.getRuntime().availableProcessors(),
             cpu,
@@ -451,9 +467,11 @@ cloud ? load + "; " + SlowFsync.EFFECT : load,
     if (!Files.exists(folder)) {
       return;
     }
-try (Stream<Path> paths = Files.walk(folder)) {
-for (Path path : paths.toList().reversed()) { Files.delete(path); }
-}
+    try (Stream<Path> paths = Files.walk(folder)) {
+      for (Path path : paths.toList().reversed()) {
+        Files.delete(path);
+      }
+    }
   }
 
   static final class BrokerKindConverter implements picocli.CommandLine.ITypeConverter<BrokerKind> {

@@ -18,8 +18,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 final class ShapePart implements Part, ClusterPart {
   private static final String TOPIC = "shape";
 
-/// Millrace keeps journaled records in memory for a second before it writes their segments.
-private static final Duration DEFERRED_WRITES = Duration.ofSeconds(2);
+  /// Millrace keeps journaled records in memory for a second before it writes their segments.
+  private static final Duration DEFERRED_WRITES = Duration.ofSeconds(2);
 
   private final Shape shape;
   private final Duration warmUp;
@@ -48,19 +48,19 @@ private static final Duration DEFERRED_WRITES = Duration.ofSeconds(2);
       var topic = new NewTopic(TOPIC, shape.partitions(), (short) nodes.size());
       admin.createTopics(List.of(topic)).all().get();
     }
-// Disk writes include the warm-up, since writes that it defers fall into the measured time.
-long writtenBefore = writtenBytes(nodes);
-long records = warmUp.isPositive() ? measure(bootstrap, nodes, warmUp, (_, _) -> {}) : 0;
-records += measure(bootstrap, nodes, measured, recorder);
-if (!shape.isCatchUp()) {
-Thread.sleep(DEFERRED_WRITES);
-double produced = (double) records * shape.producers().recordBytes();
-recorder.record(shape.disk(), (writtenBytes(nodes) - writtenBefore) / produced);
-}
-}
+    // Disk writes include the warm-up, since writes that it defers fall into the measured time.
+    long writtenBefore = writtenBytes(nodes);
+    long records = warmUp.isPositive() ? measure(bootstrap, nodes, warmUp, (_, _) -> {}) : 0;
+    records += measure(bootstrap, nodes, measured, recorder);
+    if (!shape.isCatchUp()) {
+      Thread.sleep(DEFERRED_WRITES);
+      double produced = (double) records * shape.producers().recordBytes();
+      recorder.record(shape.disk(), (writtenBytes(nodes) - writtenBefore) / produced);
+    }
+  }
 
-/// Returns the number of records.
-private long measure(
+  /// Returns the number of records.
+  private long measure(
       String bootstrap, List<NodeProcess> nodes, Duration duration, Recorder recorder)
       throws IOException {
     if (shape.isCatchUp()) {
@@ -76,7 +76,7 @@ private long measure(
         load.addProducers(shape.producers());
         load.addReadersFromEnd(shape.readers());
       }
-            double before = cpuSeconds(nodes);
+      double before = cpuSeconds(nodes);
       RawLoad.Result result = load.run(duration);
       double used = cpuSeconds(nodes) - before;
       long records = shape.isCatchUp() ? result.recordsRead() : result.recordsAcknowledged();
@@ -85,13 +85,13 @@ private long measure(
       }
       recorder.record(shape.throughput(), records / result.seconds());
       recorder.record(shape.cpu(), used * 1e6 / records);
-            if (shape.hasRate()) {
+      if (shape.hasRate()) {
         Latencies latencies = shape.isEndToEnd() ? result.toReader() : result.toAcknowledgement();
         for (Percentile percentile : Percentile.values()) {
           recorder.record(shape.latency(percentile), latencies.milliseconds(percentile));
         }
       }
-return records;
+      return records;
     }
   }
 

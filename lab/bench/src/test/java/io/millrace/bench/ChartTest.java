@@ -46,18 +46,19 @@ final class ChartTest {
         .doesNotContain("bulk", "replicated");
   }
 
-@Test
-void drawsThePercentilesThatWereMeasured(@TempDir Path folder) throws Exception {
-var results = new Results(folder.resolve("samples.jsonl"));
-results.add(new Sample(1, BrokerKind.KAFKA_FLUSH, Measure.FAN_OUT_P50, 1));
-assertThat(Chart.LATENCY.hasData(results)).isFalse();
-results.add(new Sample(1, BrokerKind.KAFKA, Measure.PIPELINE_P999, 8));
-results.add(new Sample(1, BrokerKind.MILLRACE_FSYNC, Measure.PIPELINE_P999, 4));
+  @Test
+  void drawsThePercentilesThatWereMeasured(@TempDir Path folder) throws Exception {
+    var results = new Results(folder.resolve("samples.jsonl"));
+    results.add(new Sample(1, BrokerKind.KAFKA_FLUSH, Measure.FAN_OUT_P50, 1));
+    assertThat(Chart.LATENCY.hasData(results)).isFalse();
+    results.add(new Sample(1, BrokerKind.KAFKA, Measure.PIPELINE_P999, 8));
+    results.add(new Sample(1, BrokerKind.MILLRACE_FSYNC, Measure.PIPELINE_P999, 4));
 
-assertThat(Chart.LATENCY.of(results))
-.containsSubsequence(">pipeline: 20 MB/s", ">p99.9<", "width=\"205\"", ">4.00<", "width=\"410\"", ">8.00<")
-.doesNotContain("steady", "p50", "flush");
-}
+    assertThat(Chart.LATENCY.of(results))
+        .containsSubsequence(
+            ">pipeline: 20 MB/s", ">p99.9<", "width=\"205\"", ">4.00<", "width=\"410\"", ">8.00<")
+        .doesNotContain("steady", "p50", "flush");
+  }
 
   @Test
   void refusesALineThatIsNoSample(@TempDir Path folder) throws Exception {

@@ -30,8 +30,10 @@ public record Producers(
         Compression.NONE);
   }
 
-/// The bytes of values per second. Only if [#hasRate].
-public long bytesPerSecond() { return (long) requestsPerSecond * partitionsPerRequest * recordsPerBatch * recordBytes; }
+  /// The bytes of values per second. Only if [#hasRate].
+  public long bytesPerSecond() {
+    return (long) requestsPerSecond * partitionsPerRequest * recordsPerBatch * recordBytes;
+  }
 
   boolean isCompressed() {
     return compression != Compression.NONE;

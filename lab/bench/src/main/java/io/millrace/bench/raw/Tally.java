@@ -1,6 +1,5 @@
 package io.millrace.bench.raw;
 
-
 /// The counts of all connections of a load.
 final class Tally {
   long requestsSent;

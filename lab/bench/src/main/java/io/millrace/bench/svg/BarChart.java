@@ -2,6 +2,7 @@ package io.millrace.bench.svg;
 
 import java.util.List;
 import java.util.Locale;
+
 /// Groups of horizontal bars, drawn from top to bottom.
 ///
 /// Each group has a scale of its own, because groups differ by orders of magnitude. The chart has
@@ -16,40 +17,45 @@ public final class BarChart {
   private static final int BASELINE = 12;
   private static final int GAP = 10;
 
-/// What the bars of one color stand for.
-public record Series(String name, String color) {}
+  /// What the bars of one color stand for.
+  public record Series(String name, String color) {}
 
-/// A value, and the label to the right of its bar.
-public record Bar(Series series, double value, String label) {}
+  /// A value, and the label to the right of its bar.
+  public record Bar(Series series, double value, String label) {}
 
-private final String title;
-private final StringBuilder body = new StringBuilder();
-private int top = MARGIN;
+  private final String title;
+  private final StringBuilder body = new StringBuilder();
+  private int top = MARGIN;
 
-public BarChart(String title, String subtitle, List<Series> legend) {
-this.title = title;
-boldRow(title);
-text(MARGIN, subtitle);
-top += ROW + GAP;
-legend.forEach(series -> bar(BAR_HEIGHT, series, series.name()));
-}
+  public BarChart(String title, String subtitle, List<Series> legend) {
+    this.title = title;
+    boldRow(title);
+    text(MARGIN, subtitle);
+    top += ROW + GAP;
+    legend.forEach(series -> bar(BAR_HEIGHT, series, series.name()));
+  }
 
-/// Adds a heading for the groups that follow.
-public void addHeading(String heading) { top += ROW; boldRow(heading); }
+  /// Adds a heading for the groups that follow.
+  public void addHeading(String heading) {
+    top += ROW;
+    boldRow(heading);
+  }
 
-/// Adds a group, unless it has no bars.
-public void addGroup(String name, List<Bar> bars) {
-if (bars.isEmpty()) { return; }
-top += GAP;
-text(MARGIN, name);
-double most = bars.stream().mapToDouble(Bar::value).max().orElseThrow();
-for (Bar bar : bars) {
-int width = (int) Math.max(1, Math.round(LONGEST_BAR * bar.value() / most));
-bar(width, bar.series(), bar.label());
-}
-}
+  /// Adds a group, unless it has no bars.
+  public void addGroup(String name, List<Bar> bars) {
+    if (bars.isEmpty()) {
+      return;
+    }
+    top += GAP;
+    text(MARGIN, name);
+    double most = bars.stream().mapToDouble(Bar::value).max().orElseThrow();
+    for (Bar bar : bars) {
+      int width = (int) Math.max(1, Math.round(LONGEST_BAR * bar.value() / most));
+      bar(width, bar.series(), bar.label());
+    }
+  }
 
-public String toSvg() {
+  public String toSvg() {
     int height = top + MARGIN;
     return String.format(
         Locale.ROOT,
@@ -66,10 +72,10 @@ public String toSvg() {
         body);
   }
 
-private void boldRow(String text) {
+  private void boldRow(String text) {
     add("<text x=\"%d\" y=\"%d\" font-weight=\"bold\">%s</text>", MARGIN, top + BASELINE, text);
     top += ROW;
-}
+  }
 
   /// Draws a bar with a label to its right, and moves to the next row.
   private void bar(int width, Series series, String label) {
@@ -88,5 +94,4 @@ private void boldRow(String text) {
   private void add(String format, Object... arguments) {
     body.append(String.format(Locale.ROOT, format, arguments)).append('\n');
   }
-
 }

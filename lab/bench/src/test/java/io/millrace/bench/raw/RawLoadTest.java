@@ -1,6 +1,5 @@
 package io.millrace.bench.raw;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(300)
 final class RawLoadTest {
@@ -112,7 +111,8 @@ final class RawLoadTest {
 
   @ParameterizedTest
   @CsvSource({"LZ4, 180", "ZSTD, 300"})
-  void compressedBatchesStayValidWhenPatched(Compression compression, int records) throws Exception {
+  void compressedBatchesStayValidWhenPatched(Compression compression, int records)
+      throws Exception {
     var producers = new Producers(2, 3, records, 300, 0, compression);
     assertThat(Batches.of(producers, 1, (short) 0, new SplittableRandom(0)).remaining())
         .isBetween(15_000, 18_000);
@@ -120,7 +120,7 @@ final class RawLoadTest {
     try (var load = new RawLoad(BROKER.bootstrap(), compression.name())) {
       load.addProducers(producers);
       load.addReadersFromEnd(1);
-      assertThat(load.run(LIMIT, 6).recordsRead()).isEqualTo(6 * 3 * records);
+      assertThat(load.run(LIMIT, 6).recordsRead()).isEqualTo(6L * 3 * records);
     }
   }
 
