@@ -104,6 +104,7 @@ public enum Measure {
   MOVES_P99("While replicas move: end-to-end latency, p99", "ms", 2, ""),
   MOVES_RATIO("While replicas move: p99 ÷ quiet p99", "times", 2, ""),
   MOVES_COMPLETED("While replicas move: completed", "moves", 0, ""),
+  MOVES_RETRIES("While replicas move: NOT_LEADER_OR_FOLLOWER retried", "errors", 0, ""),
   // Shape finds these by their names.
   SMALL_BATCHES_RECORDS("small-batches: throughput", "records/s", 0, ""),
   SMALL_BATCHES_CPU("small-batches: broker CPU per record", "µs", 2, ""),

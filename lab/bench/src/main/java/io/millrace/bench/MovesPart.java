@@ -66,11 +66,13 @@ final class MovesPart implements ClusterPart {
       recorder.record(Measure.MOVES_P99, p99(moving));
       recorder.record(Measure.MOVES_RATIO, p99(moving) / p99(quiet));
       recorder.record(Measure.MOVES_COMPLETED, completed);
+      recorder.record(Measure.MOVES_RETRIES, (double) moving.retries());
     }
   }
 
   private static RawLoad.Result load(LocalCluster cluster, Duration duration) throws IOException {
     try (var load = new RawLoad(cluster.bootstrap(), TOPIC)) {
+      load.retryNotLeader();
       load.addProducers(SHAPE.producers());
       load.addReadersFromEnd(SHAPE.readers());
       return load.run(duration);

@@ -13,7 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Producers and readers of one topic, all served by the calling thread and one selector. Add them,
-/// then run the load once. Any error in a response ends the run with an exception.
+/// then run the load once. Any error in a response ends the run with an exception, but see
+/// [#retryNotLeader].
 public final class RawLoad implements Closeable {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final long SELECT_MS = 100;
@@ -28,6 +29,7 @@ public final class RawLoad implements Closeable {
       long requests,
       long recordsAcknowledged,
       long recordsRead,
+      long retries,
       double seconds,
       Latencies toAcknowledgement,
       Latencies toReader) {}
@@ -46,6 +48,12 @@ public final class RawLoad implements Closeable {
   public RawLoad(String bootstrap, String topic) throws IOException {
     this.leaders = Setup.leaders(bootstrap, topic);
     this.selector = Selector.open();
+  }
+
+  /// Retries `NOT_LEADER_OR_FOLLOWER` at once, at the same node. A leader may return it when a
+  /// reassignment begins a new leader epoch. Latency still counts from the first due time.
+  public void retryNotLeader() {
+    tally.retriesNotLeader = true;
   }
 
   /// Connects the producers. Each connection gets a producer id of its own.
@@ -123,6 +131,7 @@ public final class RawLoad implements Closeable {
         tally.requestsAcknowledged,
         tally.recordsAcknowledged,
         tally.recordsRead,
+        tally.retries,
         (double) (tally.progressNs - startNs) / NANOS_PER_SECOND,
         tally.toAcknowledgement,
         tally.toReader);

@@ -45,6 +45,11 @@ final class RawProducer implements Connection.Handler {
   private int oldest;
   private int next;
 
+  /// The responses that were ignored since a retriable error, including its own.
+  private int discarded;
+
+  private int toResend;
+
   /// @param index the number of this producer, which decides the partition that it begins with
   RawProducer(Connection connection, Leader leader, Producers shape, int index, Tally tally)
       throws IOException {
@@ -88,6 +93,8 @@ final class RawProducer implements Connection.Handler {
 
   boolean canSend() {
     return tally.requestsLeft > 0
+        && discarded == 0
+        && toResend == 0
         && connection.inFlight() < MAX_IN_FLIGHT
         && !connection.isWriting();
   }
@@ -96,6 +103,17 @@ final class RawProducer implements Connection.Handler {
   ///
   /// @param sinceNs the time from which its latency counts
   void send(long sinceNs) throws IOException {
+    dueNs[nextSlot()] = sinceNs;
+    tally.requestsLeft--;
+    tally.requestsSent++;
+    write(sinceNs);
+  }
+
+  private int nextSlot() {
+    return (oldest + connection.inFlight()) % MAX_IN_FLIGHT;
+  }
+
+  private void write(long sinceNs) throws IOException {
     long nowMs = System.currentTimeMillis();
     // The batches are the end of the request.
     int end = request.limit() - batches * (BATCH_PREFIX + batchBytes);
@@ -115,15 +133,16 @@ final class RawProducer implements Connection.Handler {
       sequences[next] = RecordBatches.incrementSequence(sequences[next], shape.recordsPerBatch());
       next = (next + 1) % partitions.length;
     }
-    dueNs[(oldest + connection.inFlight()) % MAX_IN_FLIGHT] = sinceNs;
-    tally.requestsLeft--;
-    tally.requestsSent++;
     connection.send();
   }
 
   /// Fills the window of requests, unless a rate decides when they are sent.
   @Override
   public void onReady() throws IOException {
+    while (toResend > 0 && discarded == 0 && !connection.isWriting()) {
+      toResend--;
+      write(dueNs[nextSlot()]);
+    }
     while (!shape.hasRate() && canSend()) {
       send(0);
     }
@@ -131,12 +150,21 @@ final class RawProducer implements Connection.Handler {
 
   @Override
   public void onResponse(ByteBuffer response) throws IOException {
+    if (discarded > 0) {
+      discard();
+      return;
+    }
     int acknowledged = 0;
     for (int topics = response.getInt(); topics > 0; topics--) {
       Connection.skip(response, response.getShort());
       for (int left = response.getInt(); left > 0; left--) {
         int partition = response.getInt();
         short error = response.getShort();
+        if (tally.isRetriable(error)) {
+          tally.retries++;
+          discard();
+          return;
+        }
         if (error != 0) {
           throw new ErrorResponse(
               "Produce to " + topic + "-" + partition, connection, ErrorCode.forCode(error));
@@ -151,5 +179,21 @@ final class RawProducer implements Connection.Handler {
     }
     tally.acknowledged(batches * shape.recordsPerBatch(), dueNs[oldest]);
     oldest = (oldest + 1) % MAX_IN_FLIGHT;
+  }
+
+  /// Ignores a response, and after the last one goes back to the request that failed. The later
+  /// ones are repeated too, since their sequence numbers may have been refused. The broker drops
+  /// duplicates.
+  private void discard() {
+    discarded++;
+    if (connection.inFlight() > 0) {
+      return;
+    }
+    for (int i = 0; i < discarded * batches; i++) {
+      next = Math.floorMod(next - 1, partitions.length);
+      sequences[next] = (sequences[next] - shape.recordsPerBatch()) & Integer.MAX_VALUE;
+    }
+    toResend += discarded;
+    discarded = 0;
   }
 }

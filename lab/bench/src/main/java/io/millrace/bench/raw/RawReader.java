@@ -104,7 +104,9 @@ final class RawReader implements Connection.Handler {
   private long readPartition(ByteBuffer response, long nowNs) throws IOException {
     int partition = response.getInt();
     short error = response.getShort();
-    if (error != 0) {
+    if (tally.isRetriable(error)) {
+      tally.retries++;
+    } else if (error != 0) {
       throw new ErrorResponse(
           "Fetch from " + topic + "-" + partition, connection, ErrorCode.forCode(error));
     }

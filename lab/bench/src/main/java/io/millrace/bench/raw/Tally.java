@@ -1,11 +1,18 @@
 package io.millrace.bench.raw;
 
+import io.millrace.protocol.message.ErrorCode;
+
 /// The counts of all connections of a load.
 final class Tally {
   long requestsSent;
   long requestsAcknowledged;
   long recordsAcknowledged;
   long recordsRead;
+
+  /// The errors that were retried. Only if [#retriesNotLeader].
+  long retries;
+
+  boolean retriesNotLeader;
 
   /// When records were last acknowledged or read.
   long progressNs;
@@ -16,6 +23,10 @@ final class Tally {
   // These keep nothing unless the load replaces them.
   Latencies toAcknowledgement = new Latencies(0);
   Latencies toReader = new Latencies(0);
+
+  boolean isRetriable(short error) {
+    return retriesNotLeader && error == ErrorCode.NOT_LEADER_OR_FOLLOWER.code();
+  }
 
   void acknowledged(int records, long dueNs) {
     progressNs = System.nanoTime();

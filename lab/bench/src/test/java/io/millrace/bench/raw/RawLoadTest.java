@@ -125,6 +125,23 @@ final class RawLoadTest {
   }
 
   @Test
+  void retriesWriteEveryRecordOnce() throws Exception {
+    Clients.createTopic(BROKER.bootstrap(), "retried", 20);
+    try (var load = new RawLoad(BROKER.bootstrap(), "retried")) {
+      load.retryNotLeader();
+      load.addProducers(new Producers(1, 3, 2, 10, 0));
+      BROKER.fail(ApiKey.PRODUCE, ErrorCode.NOT_LEADER_OR_FOLLOWER, 1);
+      RawLoad.Result result = load.run(LIMIT, 30);
+      assertThat(result.retries()).isOne();
+      assertThat(result.recordsAcknowledged()).isEqualTo(180);
+    }
+    try (var load = new RawLoad(BROKER.bootstrap(), "retried")) {
+      load.addReadersFromStart(1);
+      assertThat(load.run(LIMIT).recordsRead()).isEqualTo(180);
+    }
+  }
+
+  @Test
   void anErrorInAResponseFailsTheRun() throws Exception {
     Clients.createTopic(BROKER.bootstrap(), "failing", 1);
     try (var load = new RawLoad(BROKER.bootstrap(), "failing")) {
