@@ -173,7 +173,9 @@ final class Loan extends SharedReader.Member {
         }
       }
     } while (count > 0 && frames.hasBufferedInput());
-    return count >= 0 && frames.tryPause();
+    // A client that has closed only its output still gets its responses.
+    goesOn = count >= 0;
+    return goesOn && frames.tryPause();
   }
 
   /// Sends the responses that are ready with one write. Returns false if the others need a task.

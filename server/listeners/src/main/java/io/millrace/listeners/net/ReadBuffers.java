@@ -21,9 +21,14 @@ final class ReadBuffers {
     if (used != null) {
       return used.clear();
     }
-    return allocated.getAndUpdate(count -> Math.min(count + 1, MAX_BUFFERS)) < MAX_BUFFERS
-        ? ByteBuffer.allocateDirect(BYTES)
-        : null;
+    try {
+      return allocated.getAndUpdate(count -> Math.min(count + 1, MAX_BUFFERS)) < MAX_BUFFERS
+          ? ByteBuffer.allocateDirect(BYTES)
+          : null;
+    } catch (OutOfMemoryError e) {
+      allocated.set(MAX_BUFFERS); // Each further attempt would take half a second.
+      return null;
+    }
   }
 
   void giveBack(ByteBuffer buffer) {

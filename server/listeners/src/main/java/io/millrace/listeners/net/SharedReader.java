@@ -32,6 +32,10 @@ final class SharedReader {
   /// A long pass wakes the flusher after this many connections.
   private static final int MAX_UNFLUSHED = 64;
 
+  /// While this many replaced tasks still wait, all connections go back to their own tasks. If a
+  /// disk hangs, each would otherwise stall the others in its turn, and keep a thread.
+  private static final int MAX_REPLACED = 2;
+
   /// A connection, for as long as this reader serves it.
   abstract static class Member {
     private final AtomicBoolean isSignalled = new AtomicBoolean();
@@ -65,6 +69,7 @@ final class SharedReader {
   private final Runnable onBusy;
   private final Queue<Member> signalled = new ConcurrentLinkedQueue<>();
   private final AtomicInteger load = new AtomicInteger();
+  private final AtomicInteger replaced = new AtomicInteger();
 
   /// Odd during the turn of a connection.
   private final AtomicLong turn = new AtomicLong();
@@ -116,6 +121,7 @@ final class SharedReader {
   /// Starts a new task for the other connections, if that turn is still in progress.
   void replace(long stalledTurn) {
     if (stalledTurn % 2 == 1 && turn.compareAndSet(stalledTurn, stalledTurn + 1)) {
+      replaced.incrementAndGet();
       host.tasks()
           .startDedicated(
               name,
@@ -157,8 +163,9 @@ final class SharedReader {
     current = member;
     long own = turn.incrementAndGet();
     onBusy.run();
-    boolean stays = member.serve(isReadable);
+    boolean stays = replaced.get() < MAX_REPLACED && member.serve(isReadable);
     if (!turn.compareAndSet(own, own + 1)) {
+      replaced.decrementAndGet();
       member.giveBack();
       return false;
     }

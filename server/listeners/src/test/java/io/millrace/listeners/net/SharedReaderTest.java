@@ -147,6 +147,19 @@ final class SharedReaderTest {
   }
 
   @Test
+  void manyHandlersThatBlockDoNotStallTheOthersOneByOne() {
+    List<Client> blocked = Stream.generate(Client::new).limit(100).toList();
+    blocked.forEach(each -> each.send(produce(Then.ACKNOWLEDGES)));
+    long before = log.logEndOffset();
+    simulation.run(
+        clients,
+        "send",
+        () -> blocked.forEach(each -> each.outgoing.put(ByteBuffer.wrap(produce(Then.BLOCKS)))));
+    simulation.runFor(Duration.ofMillis(300));
+    assertThat(log.logEndOffset() - before).isEqualTo(blocked.size());
+  }
+
+  @Test
   void aClientThatDoesNotReadHoldsUpOnlyItself() {
     client.isDeaf = true;
     arrive(
