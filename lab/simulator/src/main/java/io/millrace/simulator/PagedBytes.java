@@ -98,16 +98,29 @@ final class PagedBytes {
   /// Makes the current content durable.
   void force() {
     for (int index = dirty.nextSetBit(0); index >= 0; index = dirty.nextSetBit(index + 1)) {
-      while (durablePages.size() <= index) {
-        durablePages.add(null);
-      }
-      durablePages.set(index, page(index));
+      keep(index);
     }
     while (durablePages.size() > pages.size()) {
       durablePages.removeLast();
     }
     durableSize = size;
     dirty.clear();
+  }
+
+  /// Makes the whole pages from `from` to `to` durable, and none before them.
+  void writeThrough(long from, long to) {
+    for (int index = (int) (from / PAGE_SIZE); index < to / PAGE_SIZE; index++) {
+      keep(index);
+      dirty.clear(index);
+    }
+    durableSize = Math.max(durableSize, to);
+  }
+
+  private void keep(int index) {
+    while (index >= durablePages.size()) {
+      durablePages.add(null);
+    }
+    durablePages.set(index, page(index));
   }
 
   /// Forgets which pages are dirty. Their content can be read until [#revert], and is never forced.

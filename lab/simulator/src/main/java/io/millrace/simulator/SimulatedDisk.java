@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// For every file and directory it knows what is durable and what a crash would lose. A crash loses
 /// everything that was not forced, which is the strictest behaviour of a real disk. Forces take
-/// simulated time.
+/// simulated time. Only direct writes to an existing file survive without a force.
 public final class SimulatedDisk implements Disk {
   /// How often a hung force checks whether the disk has healed.
   private static final long HANG_STEP_NANOS = 100_000_000;
@@ -152,7 +152,9 @@ public final class SimulatedDisk implements Disk {
     }
     FileInode file = found == null && mode.creates() ? create(path) : file(path, found);
     trace("open", path, 0);
-    return new SimulatedFile(this, file, path.toString(), false, generation);
+    var access =
+        mode == OpenMode.EXISTING_DIRECT ? SimulatedFile.Access.DIRECT : SimulatedFile.Access.WRITE;
+    return new SimulatedFile(this, file, path.toString(), access, generation);
   }
 
   @Override
@@ -161,7 +163,7 @@ public final class SimulatedDisk implements Disk {
     takeDescriptor(path);
     FileInode file = file(path, find(path));
     trace("open", path, 1);
-    return new SimulatedFile(this, file, path.toString(), true, generation);
+    return new SimulatedFile(this, file, path.toString(), SimulatedFile.Access.READ, generation);
   }
 
   @Override

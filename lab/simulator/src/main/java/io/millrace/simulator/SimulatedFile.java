@@ -11,19 +11,26 @@ import java.nio.file.Path;
 
 /// An open file of a simulated disk.
 final class SimulatedFile implements Disk.File {
+  enum Access {
+    READ,
+    WRITE,
+
+    /// Writes reach the disk at once, ahead of earlier ones that are in the page cache.
+    DIRECT
+  }
+
   private final SimulatedDisk disk;
   private final FileInode inode;
   private final String name;
-  private final boolean readOnly;
+  private final Access access;
   private final int generation;
   private boolean closed;
 
-  SimulatedFile(
-      SimulatedDisk disk, FileInode inode, String name, boolean readOnly, int generation) {
+  SimulatedFile(SimulatedDisk disk, FileInode inode, String name, Access access, int generation) {
     this.disk = disk;
     this.inode = inode;
     this.name = name;
-    this.readOnly = readOnly;
+    this.access = access;
     this.generation = generation;
     inode.opened();
     disk.noteOpenFiles(1);
@@ -55,6 +62,9 @@ final class SimulatedFile implements Disk.File {
     try {
       inode.bytes().write(part, position);
       disk.checkFault(Operation.WRITE, name);
+      if (access == Access.DIRECT) {
+        inode.bytes().writeThrough(position, position + source.remaining());
+      }
     } finally {
       source.position(part.position());
     }
@@ -99,7 +109,7 @@ final class SimulatedFile implements Disk.File {
 
   private void checkWritable() throws IOException {
     checkOpen();
-    if (readOnly) {
+    if (access == Access.READ) {
       throw new NonWritableChannelException();
     }
   }

@@ -3,6 +3,7 @@ package io.millrace.storage.directory;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Tasks;
 import io.millrace.storage.file.WatchedDisk;
+import io.millrace.storage.flush.JournalPlace;
 import io.millrace.storage.health.DirectoryState;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.log.LogHome;
@@ -32,6 +33,7 @@ final class DirectoryWatch {
 
   private final LogHome home;
   private final Path path;
+  private final JournalPlace journal;
   private final WatchedDisk disk;
   private final DirectoryStamp stamp;
   private final Duration timeout;
@@ -46,9 +48,14 @@ final class DirectoryWatch {
   private long reportedStamp;
 
   DirectoryWatch(
-      LogHome home, Path path, WatchedDisk disk, DirectoryStamp stamp, Duration timeout) {
+      LogHome home,
+      JournalPlace journal,
+      WatchedDisk disk,
+      DirectoryStamp stamp,
+      Duration timeout) {
     this.home = home;
-    this.path = path;
+    this.path = journal.logDirectory();
+    this.journal = journal;
     this.disk = disk;
     this.stamp = stamp;
     this.timeout = timeout;
@@ -83,7 +90,12 @@ final class DirectoryWatch {
               .tasks()
               .startDedicated(
                   "log-stamp",
-                  () -> setStamp(old -> Math.max(old, next), old -> Math.max(old, recorded)));
+                  () -> {
+                    setStamp(old -> Math.max(old, next), old -> Math.max(old, recorded));
+                    if (oldest > 0 && journal.isApart()) {
+                      journal.probe(disk);
+                    }
+                  });
     }
     long before = reportedStamp;
     reportedStamp = stamp.get();
@@ -113,7 +125,7 @@ final class DirectoryWatch {
       LOG.error(
           "Log directory {} {}: no response for {} ms (disk.stall.timeout.ms). Other replicas take"
               + " over its partitions, and records for the rest are refused. Check the disk",
-          path,
+          journal.describe(),
           next.description(),
           timeout.toMillis());
     } else if (before.hangs() && !next.hangs() && !home.failure().hasHappened()) {

@@ -141,7 +141,8 @@ public final class LogDirectory implements Closeable {
             options.budgets(),
             new TruncatedRecords(host, path));
     this.watch =
-        new DirectoryWatch(home, path, disks.watched(), stamp, options.limits().stallTimeout());
+        new DirectoryWatch(
+            home, preparation.journal(), disks.watched(), stamp, options.limits().stallTimeout());
     this.loader =
         new LogLoader(home, path, options.maxProducersPerPartition(), knownOffsets, preparation);
     this.futures = new FutureLogs(home, path, loader);

@@ -75,10 +75,15 @@ public final class WriteBuffers {
     if (used != null) {
       return used;
     }
-    return stagingCount.getAndUpdate(count -> Math.min(count + 1, MAX_STAGING_BUFFERS))
-            < MAX_STAGING_BUFFERS
-        ? aligned(STAGING_BYTES)
-        : ByteBuffer.allocate(HEAP_STAGING_BYTES);
+    if (stagingCount.getAndUpdate(count -> Math.min(count + 1, MAX_STAGING_BUFFERS))
+        < MAX_STAGING_BUFFERS) {
+      try {
+        return aligned(STAGING_BYTES);
+      } catch (OutOfMemoryError e) {
+        stagingCount.set(MAX_STAGING_BUFFERS); // Each further attempt would take half a second.
+      }
+    }
+    return ByteBuffer.allocate(HEAP_STAGING_BYTES);
   }
 
   public void releaseStaging(ByteBuffer buffer) {

@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
 ///   with all bytes since the segment was last forced.
 /// - Memory is freed only after its bytes are in the file. Whatever forces, seals or truncates a
 ///   segment writes them first.
+/// - Neither direct IO nor a force takes bytes to the disk before the earlier bytes of their log.
 /// - A truncation invalidates the log's journal entries, durably, before new bytes take their
 ///   place.
 /// - A full disk delays steps 3, 5 and 6, and loses nothing. A failed force is never retried.
@@ -58,6 +59,9 @@ public final class Flusher {
   private final DirectoryLoad load;
   private final Tasks.Task task;
   private final AtomicReference<DirectoryWork> work = new AtomicReference<>(DirectoryWork.NONE);
+
+  /// Used by the task that has the turn.
+  private boolean isJournalFull;
 
   /// Starts the flusher. Without a journal, all flushes force the segments.
   public Flusher(
@@ -156,14 +160,29 @@ public final class Flusher {
     try {
       if (!failure.hasHappened() && Objects.requireNonNull(recycling).tryEnsureSpace()) {
         journal.orElseThrow().write(round);
+        if (isJournalFull) {
+          isJournalFull = false;
+          LOG.info("The journal in {} has space again", journalDirectory());
+        }
         return true;
       }
     } catch (DiskFullException e) {
-      LOG.debug("no space for the journal", e);
+      if (!isJournalFull) {
+        isJournalFull = true;
+        LOG.warn(
+            "No space for the journal in {}. Until there is, each partition is flushed by itself, which is slower",
+            journalDirectory());
+      }
     } catch (IOException e) {
-      failure.happen(e);
+      failure.happen(
+          new IOException(
+              "cannot write the journal in " + journalDirectory() + ": " + e.getMessage(), e));
     }
     return false;
+  }
+
+  private Path journalDirectory() {
+    return journal.orElseThrow().directory();
   }
 
   /// The writer for appends that stay in memory; null without a journal.

@@ -263,6 +263,10 @@ public final class Journal {
     }
   }
 
+  Path directory() {
+    return directory;
+  }
+
   /// Whether the files hold any records, or are larger than an idle directory needs.
   boolean isUsed() {
     lock.lock();

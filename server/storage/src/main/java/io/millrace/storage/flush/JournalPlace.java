@@ -5,9 +5,12 @@ import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.health.LogDirectoryException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Where the [Journal] of a log directory is: in that directory, or below `log.journal.dir`.
 ///
@@ -16,6 +19,8 @@ import java.util.List;
 /// finds the journal whatever the settings say by then, and notices if it is gone.
 public record JournalPlace(Path logDirectory, Path directory) {
   public static final String FILE = Journal.FILE + "place";
+
+  private static final Logger LOG = LoggerFactory.getLogger(JournalPlace.class);
 
   /// A journal that a crash has left.
   ///
@@ -27,11 +32,11 @@ public record JournalPlace(Path logDirectory, Path directory) {
     return new JournalPlace(logDirectory, logDirectory);
   }
 
-  /// The name depends on the path too, because a copy of a log directory has the same id.
+  /// The name depends on the path too, because a copy of a log directory has the same id. Its
+  /// ending keeps it from looking like a partition.
   public static JournalPlace below(Path root, Path logDirectory, Uuid directoryId) {
-    String name =
-        "journal-" + directoryId + "-" + Integer.toHexString(nameOf(logDirectory).hashCode());
-    return new JournalPlace(logDirectory, root.resolve(name));
+    String name = "journal-%s-%x.d".formatted(directoryId, nameOf(logDirectory).hashCode());
+    return new JournalPlace(logDirectory, root.toAbsolutePath().resolve(name));
   }
 
   private static String nameOf(Path path) {
@@ -49,16 +54,40 @@ public record JournalPlace(Path logDirectory, Path directory) {
       return;
     }
     List<Path> missing = new ArrayList<>();
-    for (Path each = directory.toAbsolutePath();
-        !disk.exists(each);
-        each = SmallFile.directoryOf(each)) {
+    for (Path each = directory; !disk.exists(each); each = SmallFile.directoryOf(each)) {
       missing.add(each);
     }
-    disk.createDirectories(directory);
+    try {
+      disk.createDirectories(directory);
+    } catch (FileSystemException e) {
+      throw new LogDirectoryException(
+          "cannot create %s (%s). Choose another log.journal.dir".formatted(directory, e));
+    }
+    if (missing.size() > 1) {
+      LOG.warn("Created log.journal.dir {}. Check that its disk is mounted", directory.getParent());
+    }
     for (Path each : missing) {
       disk.forceDirectory(SmallFile.directoryOf(each));
     }
     Journal.delete(disk, directory, 0);
+  }
+
+  /// Makes a small write, which returns only if the journal's own disk responds.
+  public void probe(Disk disk) {
+    Path file = directory.resolve("probe");
+    try {
+      SmallFile.replace(disk, file, "\n");
+      disk.delete(file);
+    } catch (IOException e) {
+      LOG.debug("cannot write {}", file, e); // The journal reports its own errors.
+    }
+  }
+
+  /// Names the log directory for a message about its disks.
+  public String describe() {
+    return isApart()
+        ? logDirectory + " (or its journal in " + directory + ")"
+        : logDirectory.toString();
   }
 
   /// Records the place, durably, before the journal gets its first frame.
@@ -97,7 +126,7 @@ public record JournalPlace(Path logDirectory, Path directory) {
               new JournalPlace(logDirectory, Path.of(lines.get(1))), Long.parseLong(lines.get(0)));
       if (!lines.get(2).equals(nameOf(logDirectory))) {
         throw new LogDirectoryException(
-            "%s was copied or moved from %s without a clean shutdown, and its last records are in %s. %s"
+            "%s was copied or moved from %s without a clean shutdown, and its last records are in %s. %s. If both paths are one directory, use the earlier path instead"
                 .formatted(logDirectory, lines.get(2), lines.get(1), remedy));
       }
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {

@@ -5,7 +5,9 @@ import io.millrace.storage.checkpoint.FlushPoint;
 import io.millrace.storage.file.Durability;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.log.LogState;
+import io.millrace.storage.segment.CacheUse;
 import io.millrace.storage.segment.LogSegments;
+import io.millrace.storage.segment.RecentReads;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.WriteBehind;
 import java.io.IOException;
@@ -102,9 +104,12 @@ public final class LogFlush implements FlushSteps {
     return config.flushing().durability() == Durability.FSYNC ? flusher.writeBehind() : null;
   }
 
-  /// See [DirectoryLoad.Share#prefersDirectIo].
-  public boolean prefersDirectIo() {
-    return load.prefersDirectIo();
+  /// Returns how the bytes of the next append are to be written.
+  public CacheUse cacheUse(Segment active, RecentReads readers, long nowNanos) {
+    if (forced.segment() != active) {
+      return CacheUse.AFTER_ROLL;
+    }
+    return load.prefersDirectIo() ? readers.need(nowNanos) : CacheUse.PAGE_CACHE;
   }
 
   /// Flushes the batches that were just appended, if the configuration requires it. The caller
@@ -187,6 +192,8 @@ public final class LogFlush implements FlushSteps {
       return true;
     } catch (IOException e) {
       return false; // Forcing the segment hits the same error, and handles it.
+    } catch (OutOfMemoryError e) {
+      return false; // The frame cannot grow, and a force needs none.
     }
   }
 

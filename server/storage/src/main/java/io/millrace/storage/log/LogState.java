@@ -237,7 +237,7 @@ public final class LogState implements LogView {
     }
     Segment active = segments.active();
     long nowNanos = host.clock().nanos();
-    CacheUse cache = flush.prefersDirectIo() ? readers.need(nowNanos) : CacheUse.PAGE_CACHE;
+    CacheUse cache = flush.cacheUse(active, readers, nowNanos);
     active.write(batches, nowNanos, flush.writeBehind(config), cache);
     // The remaining steps need no disk space, so the append cannot fail for lack of it.
 

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,8 +89,15 @@ final class BufferedTail {
   @GuardedBy("lock")
   private int lastEnd;
 
+  private volatile CacheUse cache = CacheUse.PAGE_CACHE;
+
+  /// The position up to which the bytes have reached the disk. A direct write may not begin beyond
+  /// it: a power loss would leave a hole before valid batches, which recovery takes for damage.
   @GuardedBy("lock")
-  private CacheUse cache = CacheUse.PAGE_CACHE;
+  private int settled;
+
+  /// Counts the times that the memory was emptied. The file may have been truncated then.
+  private final AtomicLong generation = new AtomicLong();
 
   /// The position of the first byte in memory. Written under the lock, as are the next two.
   private volatile int start = EMPTY;
@@ -101,7 +109,7 @@ final class BufferedTail {
   private volatile int droppedEnd;
 
   /// The bytes that went to the page cache since the last force.
-  final AtomicInteger dirtyBytes = new AtomicInteger();
+  private final AtomicInteger dirtyBytes = new AtomicInteger();
 
   /// Whether direct IO was used since [WriteBehind] has reset this.
   volatile boolean isStreaming;
@@ -219,7 +227,10 @@ final class BufferedTail {
         lock.unlock();
       }
       if (open != null) {
-        boolean isDirect = use != CacheUse.PAGE_CACHE && run.end() - from >= MIN_DIRECT_BYTES;
+        boolean isDirect =
+            use.allowsDirectIo()
+                && run.end() - from >= MIN_DIRECT_BYTES
+                && trySettle(TailRun.blockStart(from), goal);
         int to = isDirect ? writeBlocks(open, run, from) : from;
         if (!isDirect || goal != Goal.MOST) {
           run.write(open, to, run.end(), buffers);
@@ -233,17 +244,60 @@ final class BufferedTail {
     }
   }
 
-  /// Writes the whole blocks of a run with direct IO, and returns their end. The first one is
-  /// written again if its beginning is still in memory.
+  /// Returns whether a direct write may begin at `position`. Only the background task waits for a
+  /// force to get there.
+  private boolean trySettle(int position, Goal goal) throws IOException {
+    if (position < start) {
+      return false;
+    }
+    if (goal == Goal.MOST && position > settled()) {
+      target.forceIfOpen();
+    }
+    return position <= settled();
+  }
+
+  private int settled() {
+    lock.lock();
+    try {
+      return settled;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Notes that a force of the file begins. Returns what to run once it has succeeded.
+  Runnable beginForce() {
+    dirtyBytes.set(0);
+    lock.lock();
+    try {
+      return settling(file == null ? 0 : written);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Runnable settling(int position) {
+    long begun = generation.get();
+    return () -> {
+      lock.lock();
+      try {
+        if (generation.get() == begun) {
+          settled = Math.max(settled, position);
+        }
+      } finally {
+        lock.unlock();
+      }
+    };
+  }
+
+  /// Writes the whole blocks of a run with direct IO, and returns their end. The beginning of the
+  /// first one is written again.
   private int writeBlocks(Disk.File open, TailRun run, int from) throws IOException {
     int first = TailRun.blockStart(from);
-    if (first < start) {
-      first += Disk.DIRECT_BLOCK_BYTES;
-      run.write(open, from, first, buffers);
-    }
     int last = TailRun.blockStart(run.end());
     try (Disk.File direct = target.openDirect()) {
       run.writeJoined(direct, first, last, buffers);
+      settling(last).run();
     } catch (DiskFullException e) {
       throw e;
     } catch (IOException e) {
@@ -266,7 +320,7 @@ final class BufferedTail {
       written = to;
       wholeEnd = to == runEnd ? to : lastEnd;
       lastEnd = runEnd;
-      int keptFrom = use == CacheUse.PAGE_CACHE ? to : TailRun.blockStart(to);
+      int keptFrom = use.allowsDirectIo() ? TailRun.blockStart(to) : to;
       if (use == CacheUse.TAIL && buffers.isAmple()) {
         keptFrom -= KEPT_BYTES;
       } else if (use == CacheUse.TAIL) {
@@ -288,7 +342,7 @@ final class BufferedTail {
 
   /// Forces the file if the page cache has `bytes` to write for it.
   void writeBackAbove(int bytes) throws IOException {
-    if (dirtyBytes.get() >= bytes) {
+    if (dirtyBytes.get() >= bytes && cache != CacheUse.AFTER_ROLL) {
       target.forceIfOpen();
     }
   }
@@ -309,6 +363,8 @@ final class BufferedTail {
 
   @GuardedBy("lock")
   private void clear() {
+    generation.incrementAndGet();
+    settled = 0;
     wholeEnd = EMPTY;
     start = EMPTY;
     buffers.release(chunks);

@@ -208,12 +208,11 @@ public final class SegmentFile {
         throw new IOException("an earlier fsync of " + path() + " has failed");
       }
       BufferedTail buffered = tail;
-      if (buffered != null) {
-        buffered.dirtyBytes.set(0);
-      }
+      Runnable onForced = buffered == null ? () -> {} : buffered.beginForce();
       hasForceFailed = true;
       open.force();
       hasForceFailed = false;
+      onForced.run();
     } catch (NoSuchFileException | ShortageException notReopened) {
       hasForceFailed = false;
       throw notReopened;

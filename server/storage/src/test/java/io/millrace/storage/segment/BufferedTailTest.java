@@ -52,7 +52,9 @@ final class BufferedTailTest {
             }
 
             @Override
-            public void forceIfOpen() {}
+            public void forceIfOpen() {
+              tail.beginForce().run();
+            }
           },
           buffers);
 
@@ -142,7 +144,14 @@ final class BufferedTailTest {
       try {
         if (random.nextInt(4) == 0) {
           tail.write(List.of(BufferedTail.Goal.values()).get(random.nextInt(3)));
-          use = random.nextInt(5) == 0 ? List.of(CacheUse.values()).get(random.nextInt(3)) : use;
+          if (random.nextBoolean()) {
+            tail.beginForce().run();
+          }
+          use =
+              random.nextInt(5) == 0
+                  ? List.of(CacheUse.PAGE_CACHE, CacheUse.TAIL, CacheUse.NONE)
+                      .get(random.nextInt(3))
+                  : use;
           assertThat(Math.min(tail.wholeEnd(), size)).isLessThanOrEqualTo(file.end);
         }
       } catch (DiskFullException e) {
@@ -151,7 +160,7 @@ final class BufferedTailTest {
     }
     file.isBusy = false;
     tail.write(BufferedTail.Goal.EMPTY);
-    assertThat(directWrites > 20).isEqualTo(hasDirectIo);
+    assertThat(directWrites > 10).isEqualTo(hasDirectIo);
 
     assertThat(failedDrains).isPositive();
     assertThat(file.bytes.limit(file.end)).isEqualTo(ByteBuffer.wrap(expected, 0, size));
