@@ -33,7 +33,7 @@ final class FollowerSession {
   }
 
   /// Returns a fetch of these partitions, without those that are not followed any more.
-  FetchRequest request(List<FollowedPartition> partitions) {
+  FetchRequest request(List<FollowedPartition> partitions, int maxWaitMs) {
     if (epoch == 0) {
       told.clear();
     }
@@ -64,7 +64,7 @@ final class FollowerSession {
                 .replicaId(options.brokerId())
                 .replicaEpoch(options.brokerEpoch().getAsLong())
                 .build())
-        .maxWaitMs((int) options.maxWait().toMillis())
+        .maxWaitMs(maxWaitMs)
         .minBytes(options.minBytes())
         .maxBytes(options.maxBytes())
         .sessionId(id)

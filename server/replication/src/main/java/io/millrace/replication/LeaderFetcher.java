@@ -41,6 +41,9 @@ final class LeaderFetcher {
   /// The backoff after the first failure. Each further failure doubles it.
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(20);
 
+  /// The same while only one of the two brokers knows a new leader epoch. Producers wait meanwhile.
+  private static final Duration FIRST_EPOCH_BACKOFF = Duration.ofMillis(2);
+
   /// How much longer than the requested wait a leader may take to respond.
   private static final Duration GRACE = Duration.ofSeconds(10);
 
@@ -67,6 +70,10 @@ final class LeaderFetcher {
 
   /// Used by the task only.
   private int failures;
+
+  /// When the first partition that the next fetch leaves out is due. The leader must respond by
+  /// then. Used by the task only.
+  private Deadline nextDue = Deadline.NEVER;
 
   /// A partition, and when it may be fetched.
   private static final class Slot {
@@ -152,7 +159,7 @@ final class LeaderFetcher {
         } catch (IOException e) {
           disconnect();
           report(e);
-          stop.await(backoff(failures++));
+          stop.await(backoff(FIRST_BACKOFF, failures++));
         }
       }
     } finally {
@@ -202,6 +209,7 @@ final class LeaderFetcher {
         }
         Deadline flushesDue = awaitedUntil(flushing, now);
         if (!ready.isEmpty() && flushesDue.isNever()) {
+          nextDue = wait;
           return ready;
         }
         if (!flushing.isEmpty()) {
@@ -245,7 +253,8 @@ final class LeaderFetcher {
       connection = open;
       session.reset();
     }
-    FetchRequest request = session.request(partitions);
+    long waitNanos = Math.min(nextDue.remainingNanos(clock.nanos()), options.maxWait().toNanos());
+    FetchRequest request = session.request(partitions, (int) Math.ceilDiv(waitNanos, 1_000_000));
     FetchResponse response = open.fetch(request, clock.deadlineIn(options.maxWait().plus(GRACE)));
     ErrorCode error = session.take(response);
     if (error != ErrorCode.NONE) {
@@ -328,7 +337,8 @@ final class LeaderFetcher {
     try {
       switch (progress) {
         case CONTINUE -> slot.failures = 0;
-        case RETRY -> slot.notBefore = clock.deadlineIn(backoff(slot.failures++));
+        case RETRY ->
+            slot.notBefore = clock.deadlineIn(backoff(firstBackoff(answer), slot.failures++));
         case HALTED -> slot.isHalted = true;
       }
     } finally {
@@ -336,8 +346,15 @@ final class LeaderFetcher {
     }
   }
 
-  private Duration backoff(int failuresBefore) {
-    return new Backoff.Pauses(FIRST_BACKOFF, options.maxBackoff()).after(failuresBefore + 1);
+  private static Duration firstBackoff(FetchResponse.PartitionData answer) {
+    return switch (ErrorCode.forCode(answer.errorCode())) {
+      case FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER -> FIRST_EPOCH_BACKOFF;
+      default -> FIRST_BACKOFF;
+    };
+  }
+
+  private Duration backoff(Duration first, int failuresBefore) {
+    return new Backoff.Pauses(first, options.maxBackoff()).after(failuresBefore + 1);
   }
 
   private void disconnect() {

@@ -290,7 +290,7 @@ public final class LedPartition implements HostedPartition {
   }
 
   /// Has `listener` called, under the lock, when everything below `endOffset` is committed. Returns
-  /// false if that is so already. It is not called if the leadership ends.
+  /// false if that is so already. It is also called when the leadership ends.
   public boolean tryNotifyAt(long endOffset, Runnable listener) {
     lock.lock();
     try {
@@ -513,6 +513,8 @@ public final class LedPartition implements HostedPartition {
     lock.lock();
     try {
       closed = true;
+      commitListeners.forEach(each -> each.listener.run());
+      commitListeners.clear();
       advanced.signalAll();
     } finally {
       lock.unlock();

@@ -147,7 +147,7 @@ final class Loan extends SharedReader.Member {
     try {
       return requests.isOpenForRequests()
           && sendReady()
-          && (!isReadable || (read() && sendReady()));
+          && (isReadable ? read() && sendReady() : !isOverdue());
     } catch (IOException | InterruptedException | RuntimeException | Error e) {
       failure = e;
       return false;
