@@ -123,4 +123,16 @@ final class ImpairedDiskTest {
       assertThat(test.partition().partitionEpoch()).isEqualTo(epoch);
     }
   }
+
+  @Test
+  void aJournalDiskThatHangsIsNoticedAsSoon() {
+    var settings = Map.of("min.insync.replicas", "2", "log.journal.dir", "/journal");
+    try (OneTopicCluster test = new OneTopicCluster(3, List.of(DATA), settings)) {
+      test.write();
+      Node old = test.leader();
+      old.host().disk().faults().hang(Path.of("/journal"));
+      test.write(HAND_OVER);
+      assertThat(test.leader()).isNotSameAs(old);
+    }
+  }
 }

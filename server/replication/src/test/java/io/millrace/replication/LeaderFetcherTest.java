@@ -1,0 +1,75 @@
+package io.millrace.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FetchRequest;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.storage.file.Durability;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/// A fetcher against a leader without records, which holds each fetch for as long as it may.
+final class LeaderFetcherTest {
+  @AutoClose private final SimulatedLogs logs = new SimulatedLogs(1);
+  private final List<FetchRequest> requests = new ArrayList<>();
+
+  /// Does not know the epoch of partition 0 at the first fetch.
+  private final class LateLeader implements LeaderConnection {
+    @Override
+    public FetchResponse fetch(FetchRequest request, Deadline deadline)
+        throws InterruptedException {
+      requests.add(request);
+      if (requests.size() > 1) {
+        logs.host.clock().sleep(Duration.ofMillis(request.maxWaitMs()));
+        return FetchResponse.builder().build();
+      }
+      var refused =
+          FetchResponse.PartitionData.builder()
+              .errorCode(ErrorCode.UNKNOWN_LEADER_EPOCH.code())
+              .build();
+      var topic =
+          FetchResponse.FetchableTopicResponse.builder()
+              .topicId(SimulatedLogs.TOPIC_ID)
+              .partitions(List.of(refused))
+              .build();
+      return FetchResponse.builder().responses(List.of(topic)).build();
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void aLongPollEndsWhenAPartitionThatItLeavesOutIsDue() {
+    var options =
+        new FetcherOptions(
+            0, () -> 1, Duration.ofMillis(500), 1, 1 << 20, 1 << 20, Duration.ofSeconds(1));
+    var registration =
+        new PartitionRegistration(
+            1, 4, 0, List.of(0, 1), List.of(0, 1), PartitionRegistration.NEVER);
+    logs.run(
+        () -> {
+          Clock clock = logs.host.clock();
+          var throttles =
+              new FollowerThrottles(new ReplicationThrottle(clock), new ReplicationThrottle(clock));
+          var fetcher = new LeaderFetcher(1, clock, _ -> new LateLeader(), options, throttles);
+          for (int i = 0; i < 2; i++) {
+            fetcher.add(
+                new FollowedPartition(new Replica(logs.log(i, Durability.FSYNC)), registration));
+          }
+          logs.host.tasks().start("fetcher", fetcher::run);
+          clock.sleep(Duration.ofMillis(100));
+        });
+
+    assertThat(requests).extracting(FetchRequest::maxWaitMs).containsExactly(500, 2, 500);
+    assertThat(requests)
+        .extracting(each -> each.topics().getFirst().partitions().size())
+        .containsExactly(2, 1, 2);
+  }
+}
