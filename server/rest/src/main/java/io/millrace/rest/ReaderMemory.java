@@ -31,8 +31,10 @@ final class ReaderMemory {
     free = new Semaphore(permits(maxRecordBytes), true);
   }
 
-  private static int permits(long bytes) {
-    return (int) Math.ceilDiv(bytes, 1024);
+  /// A record counts twice: the copies of its JSON take up to twice [#HEAP_PER_BYTE], and requests
+  /// that read the same record reach that worst case together.
+  private int permits(long bytes) {
+    return (int) Math.ceilDiv(Math.min(2 * bytes, maxRecordBytes), 1024);
   }
 
   /// The share of one request, which is that of the largest record since its last release.
