@@ -167,7 +167,9 @@ public final class ClientConnection {
   public void run() throws InterruptedException {
     try {
       login.identify(socket.certifiedName());
+      boolean isProducer = false;
       for (ByteBuffer frame = next(); frame != null; frame = next()) {
+        isProducer = Loan.suits(frame);
         lastRequestNanos = host.clock().nanos();
         boolean goOn;
         try {
@@ -178,8 +180,11 @@ public final class ClientConnection {
         }
         if (!goOn) {
           responses.drain();
-          break;
+          return;
         }
+      }
+      if (isProducer) {
+        responses.drain(); // It may have closed only its output.
       }
     } catch (NotTlsException e) {
       noteClosed(e, ForeignProtocol.describeWithoutTls(e.firstBytes()));

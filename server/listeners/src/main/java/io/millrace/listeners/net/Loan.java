@@ -62,8 +62,8 @@ final class Loan extends SharedReader.Member {
 
   /// Whether a request produces outside a transaction. Within one, it may wait for the coordinator.
   static boolean suits(ByteBuffer frame) {
-    if (frame.getShort(0) != ApiKey.PRODUCE.id()
-        || frame.limit() < CLIENT_ID_POSITION + Short.BYTES) {
+    if (frame.limit() < CLIENT_ID_POSITION + Short.BYTES
+        || frame.getShort(0) != ApiKey.PRODUCE.id()) {
       return false;
     }
     int next = CLIENT_ID_POSITION + Short.BYTES + Math.max(0, frame.getShort(CLIENT_ID_POSITION));
@@ -173,9 +173,7 @@ final class Loan extends SharedReader.Member {
         }
       }
     } while (count > 0 && frames.hasBufferedInput());
-    // A client that has closed only its output still gets its responses.
-    goesOn = count >= 0;
-    return goesOn && frames.tryPause();
+    return count >= 0 && frames.tryPause();
   }
 
   /// Sends the responses that are ready with one write. Returns false if the others need a task.
