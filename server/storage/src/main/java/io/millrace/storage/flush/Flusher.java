@@ -170,7 +170,7 @@ public final class Flusher {
       if (!isJournalFull) {
         isJournalFull = true;
         LOG.warn(
-            "No space for the journal in {}. Until there is, each partition is flushed by itself, which is slower",
+            "No space for the journal in {}. Each partition is flushed by itself, which is slower. Free space soon: truncations use up what the journal has reserved",
             journalDirectory());
       }
     } catch (IOException e) {

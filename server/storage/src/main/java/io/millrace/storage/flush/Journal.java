@@ -40,6 +40,9 @@ public final class Journal {
   /// be truncated and deleted when the disk is full.
   private static final int MAX_SPARE_BYTES = 256 << 10;
 
+  /// The same for thousands of logs: a disk of its own has no `disk.reserve.bytes`.
+  private static final int MAX_SPARE_BYTES_APART = 16 << 20;
+
   /// A smaller file is not padded to blocks, which would fill it with a few frames.
   private static final int MIN_ALIGNED_FILE_BYTES = 64 << 10;
 
@@ -170,7 +173,9 @@ public final class Journal {
     this.blockBytes = fileBytes < MIN_ALIGNED_FILE_BYTES ? 1 : Disk.DIRECT_BLOCK_BYTES;
     this.fileBytes = wholeBlocks(fileBytes);
     this.frameBytes = wholeBlocks(Math.min(MAX_FRAME_BYTES, fileBytes / 4));
-    this.spareBytes = wholeBlocks(Math.min(MAX_SPARE_BYTES, fileBytes / 16));
+    this.spareBytes =
+        wholeBlocks(
+            Math.min(place.isApart() ? MAX_SPARE_BYTES_APART : MAX_SPARE_BYTES, fileBytes / 16));
     this.checkpointGeneration = checkpointGeneration;
   }
 

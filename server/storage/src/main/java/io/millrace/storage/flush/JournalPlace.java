@@ -1,5 +1,6 @@
 package io.millrace.storage.flush;
 
+import io.millrace.host.DiskFullException;
 import io.millrace.host.Disk;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.SmallFile;
@@ -19,6 +20,10 @@ import org.slf4j.LoggerFactory;
 /// finds the journal whatever the settings say by then, and notices if it is gone.
 public record JournalPlace(Path logDirectory, Path directory) {
   public static final String FILE = Journal.FILE + "place";
+
+  /// An empty journal file in the log directory. A version that does not know [#FILE] removes it,
+  /// and so shows that the journal elsewhere is outdated.
+  private static final String WITNESS = Journal.FILE + 1;
 
   private static final Logger LOG = LoggerFactory.getLogger(JournalPlace.class);
 
@@ -59,6 +64,8 @@ public record JournalPlace(Path logDirectory, Path directory) {
     }
     try {
       disk.createDirectories(directory);
+    } catch (DiskFullException e) {
+      throw new DiskFullException("no space for " + directory + " (log.journal.dir)");
     } catch (FileSystemException e) {
       throw new LogDirectoryException(
           "cannot create %s (%s). Choose another log.journal.dir".formatted(directory, e));
@@ -93,6 +100,8 @@ public record JournalPlace(Path logDirectory, Path directory) {
   /// Records the place, durably, before the journal gets its first frame.
   void mark(Disk disk, long id) throws IOException {
     if (isApart()) {
+      disk.open(logDirectory.resolve(WITNESS), Disk.OpenMode.CREATE_IF_MISSING).close();
+      disk.forceDirectory(logDirectory);
       SmallFile.replace(
           disk,
           logDirectory.resolve(FILE),
@@ -105,6 +114,7 @@ public record JournalPlace(Path logDirectory, Path directory) {
     if (isApart()) {
       disk.delete(logDirectory.resolve(FILE));
       disk.forceDirectory(logDirectory);
+      disk.delete(logDirectory.resolve(WITNESS));
     }
   }
 
@@ -131,6 +141,12 @@ public record JournalPlace(Path logDirectory, Path directory) {
       }
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new LogDirectoryException(file + " is damaged. " + remedy);
+    }
+    Path witness = logDirectory.resolve(WITNESS);
+    if (!disk.exists(witness) || disk.size(witness) > 0) {
+      throw new LogDirectoryException(
+          "An earlier version has used %s after a crash, without the last records, which are in %s. They may conflict with newer ones. To start without them, delete %s"
+              .formatted(logDirectory, left.place.directory, file));
     }
     if (!disk.isDirectory(left.place.directory)) {
       throw new LogDirectoryException(

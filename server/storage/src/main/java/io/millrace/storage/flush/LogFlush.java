@@ -192,8 +192,6 @@ public final class LogFlush implements FlushSteps {
       return true;
     } catch (IOException e) {
       return false; // Forcing the segment hits the same error, and handles it.
-    } catch (OutOfMemoryError e) {
-      return false; // The frame cannot grow, and a force needs none.
     }
   }
 

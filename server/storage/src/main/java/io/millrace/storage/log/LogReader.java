@@ -57,10 +57,12 @@ public final class LogReader {
         break;
       }
       int start = positionOf(segment, offset, flushPoint);
+      // After a truncation the bound may be beyond the segment, whose end is then not its position.
+      boolean hasBound = bound <= segment.nextOffset(segment.end());
       int end = positionOf(segment, bound, flushPoint);
       // Otherwise the offset lies in a gap at the end of the segment.
       if (start < end) {
-        if (end - start <= maxBytes) {
+        if (hasBound && end - start <= maxBytes) {
           remember(segment, bound, end); // The reader's next fetch begins there.
         }
         log.readers().note(segments, segment, start, clock.nanos());

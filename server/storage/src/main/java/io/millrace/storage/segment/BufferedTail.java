@@ -206,16 +206,22 @@ final class BufferedTail {
     if (start == EMPTY) {
       return;
     }
+    // Only the background task waits for that, and without a lock that an append may need.
+    if (goal == Goal.MOST && needsForce()) {
+      target.forceIfOpen();
+    }
     draining.lock();
     try {
       Disk.File open;
       TailRun run;
       int from;
       CacheUse use;
+      boolean continuesDisk;
       lock.lock();
       try {
         open = file;
         from = written;
+        continuesDisk = start <= TailRun.blockStart(from) && TailRun.blockStart(from) <= settled;
         use = goal == Goal.EMPTY || lacksDirectIo ? CacheUse.PAGE_CACHE : cache;
         int first = Math.max(0, TailRun.blockStart(from) - base) / CHUNK_BYTES;
         run =
@@ -228,9 +234,7 @@ final class BufferedTail {
       }
       if (open != null) {
         boolean isDirect =
-            use.allowsDirectIo()
-                && run.end() - from >= MIN_DIRECT_BYTES
-                && trySettle(TailRun.blockStart(from), goal);
+            use.allowsDirectIo() && run.end() - from >= MIN_DIRECT_BYTES && continuesDisk;
         int to = isDirect ? writeBlocks(open, run, from) : from;
         if (!isDirect || goal != Goal.MOST) {
           run.write(open, to, run.end(), buffers);
@@ -244,22 +248,16 @@ final class BufferedTail {
     }
   }
 
-  /// Returns whether a direct write may begin at `position`. Only the background task waits for a
-  /// force to get there.
-  private boolean trySettle(int position, Goal goal) throws IOException {
-    if (position < start) {
-      return false;
-    }
-    if (goal == Goal.MOST && position > settled()) {
-      target.forceIfOpen();
-    }
-    return position <= settled();
-  }
-
-  private int settled() {
+  /// Whether only bytes in the page cache keep the next run from direct IO.
+  private boolean needsForce() {
     lock.lock();
     try {
-      return settled;
+      int first = TailRun.blockStart(written);
+      return cache.allowsDirectIo()
+          && !lacksDirectIo
+          && end - written >= MIN_DIRECT_BYTES
+          && first >= start
+          && first > settled;
     } finally {
       lock.unlock();
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Disk;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import io.millrace.storage.Fixture;
@@ -14,9 +16,12 @@ import io.millrace.storage.recovery.RecoveryCase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A journal on a disk of its own, and what an operator may do to it after a loss of power.
@@ -119,6 +124,50 @@ final class JournalPlaceTest {
           }
           disk.delete(moved.resolve(JournalPlace.FILE));
           assertWhole(moved, APART);
+        });
+  }
+
+  @Test
+  void itIsNotReplayedOverWhatAnEarlierVersionHasWritten() {
+    simulation.run(
+        host,
+        "open",
+        () -> {
+          Journal.delete(disk, DATA, 0); // as the start of that version does
+          assertThatThrownBy(() -> LogDirectory.open(host, DATA, APART))
+              .hasMessageContainingAll("An earlier version", "delete /data/" + JournalPlace.FILE);
+          disk.delete(DATA.resolve(JournalPlace.FILE));
+          try (LogDirectory directory = LogDirectory.open(host, DATA, APART)) {
+            assertThat(Fixture.readAll(Fixture.openLog(directory, Fixture.CONFIG), 0, 1000))
+                .hasSize(1);
+          }
+        });
+  }
+
+  @Test
+  @Tag("slow")
+  void truncatingHundredsOfLogsNeedsNoSpaceOnItsDisk() {
+    simulation.run(
+        host,
+        "open",
+        () -> {
+          LogDirectory directory = LogDirectory.open(host, DATA, APART.withJournalBytes(128 << 20));
+          List<PartitionLog> logs = new ArrayList<>();
+          for (int i = 0; i < 400; i++) {
+            logs.add(
+                directory.openLog(new TopicPartition("many", i), new Uuid(2, 2), Fixture.CONFIG));
+          }
+          for (int round = 1; round <= 2; round++) {
+            for (PartitionLog log : logs) {
+              Fixture.append(log, Fixture.batch(1, 10, round));
+            }
+            host.clock().sleep(Duration.ofSeconds(5));
+          }
+          long size = disk.size(journal().resolve(Journal.FILE + 0));
+          for (PartitionLog log : logs) {
+            log.truncateTo(1);
+          }
+          assertThat(disk.size(journal().resolve(Journal.FILE + 0))).isEqualTo(size);
         });
   }
 }
