@@ -1,7 +1,7 @@
 package io.millrace.storage.flush;
 
-import io.millrace.host.DiskFullException;
 import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.health.LogDirectoryException;
