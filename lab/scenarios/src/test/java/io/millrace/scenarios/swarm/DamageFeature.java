@@ -144,8 +144,8 @@ final class DamageFeature implements Feature {
         String missing = lines.isEmpty() ? "" : lines.getFirst();
         // The offsets are listed only while they are in the local log, and the file for good.
         if (lines.size() > 1 && isTiered(topic.name(), partition.partitionIndex())) {
-          missing =
-              "0-"
+          missing +=
+              " 0-"
                   + world
                       .image()
                       .archive()
