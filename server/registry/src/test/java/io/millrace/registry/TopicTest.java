@@ -76,7 +76,7 @@ final class TopicTest {
     before.append(StoreRecord.floor(IdFloor.after(before.state(), 7, 1)));
 
     MemoryRegistry after = before.compacted();
-    assertThat(after.state().floor()).isEqualTo(new IdFloor(7, 200_000));
+    assertThat(after.state().floor()).isEqualTo(new IdFloor(7, 200_000, 0));
     assertThat(after.register("b", MemoryRegistry.avro("b"))).isEqualTo(200_001);
     after.append(StoreRecord.floor(IdFloor.after(after.state(), 8, 1_000_000)));
     assertThat(after.register("c", MemoryRegistry.avro("c"))).isEqualTo(2_140_000_001);

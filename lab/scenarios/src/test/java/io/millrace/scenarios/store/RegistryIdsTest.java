@@ -17,7 +17,9 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.SchemaRegistryRequest;
 import io.millrace.protocol.message.SchemaRegistryResponse;
 import io.millrace.schema.model.Json;
+import io.millrace.simulator.SimulatedDisk;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +100,24 @@ final class RegistryIdsTest {
       site.set(TOPIC, ENABLE, "false");
       site.run(client -> client.admin().topics().delete(TOPIC));
       assertThat(register(site, "b")).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void theIdOfADamagedRecordIsNotGivenAgain() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      assertThat(register(site, "a")).isEqualTo(1);
+      site.pass(Duration.ofSeconds(2));
+      SimulatedDisk disk = site.cluster.node(1).host().disk();
+      Path segment = Path.of("/data0", TOPIC + "-0", "0".repeat(20) + ".log");
+      byte[] bytes = disk.content(segment).orElseThrow();
+      bytes[100] ^= 1;
+      disk.tamper(segment, Optional.of(bytes));
+      site.restart();
+
+      assertThat(register(site, "b")).isEqualTo(200_001);
+      site.restart();
+      assertThat(register(site, "c")).isEqualTo(200_002);
     }
   }
 

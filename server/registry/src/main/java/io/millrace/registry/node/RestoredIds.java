@@ -6,10 +6,13 @@ import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.registry.state.IdFloor;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.StoreRecord;
+import io.millrace.storage.file.OffsetRange;
+import java.util.List;
 import java.util.Optional;
 
 /// Makes the registry skip the IDs that were given after the time of a restored backup. A restore
-/// writes only metadata, so the first change after it stores the new [IdFloor].
+/// writes only metadata, so the first change after it stores the new [IdFloor]. The same goes for
+/// the IDs of records that the topic has lost.
 final class RestoredIds {
   /// A restored log skips about this many offsets for each cluster that it has continued in.
   private static final double SKIPPED_OFFSETS = 1e9;
@@ -17,7 +20,8 @@ final class RestoredIds {
   private RestoredIds() {}
 
   /// Returns the record that has to precede a change; empty if the state has the floor it needs.
-  static Optional<StoreRecord> floorFor(RegistryState state, ClusterImage image, Topic topic) {
+  static Optional<StoreRecord> floorFor(
+      RegistryState state, ClusterImage image, Topic topic, List<OffsetRange> lost) {
     PartitionArchive.Restored restored =
         image.archive().of(topic.id(), RegistryTopic.PARTITION).restored();
     int sources = image.archive().state().sources().size();
@@ -28,6 +32,10 @@ final class RestoredIds {
       // An earlier restore may not have stored its floor by the restored time.
       clusters = Math.max(clusters, sources);
       return Optional.of(StoreRecord.floor(IdFloor.after(state, restored.nextOffset(), clusters)));
+    }
+    if (!lost.isEmpty() && lost.getLast().to() > state.floor().lostBelow()) {
+      return Optional.of(
+          StoreRecord.floor(IdFloor.afterLoss(state, lost.getLast().to(), lost.size() + sources)));
     }
     // The first schema may have been registered after the restored time.
     boolean isNew = state.ids().isEmpty() && state.floor().equals(IdFloor.NONE);

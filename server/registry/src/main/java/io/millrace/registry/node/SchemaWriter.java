@@ -71,7 +71,9 @@ final class SchemaWriter {
         throw new IOException(topic.name() + " has too few replicas in sync, or they are too slow");
       }
       SchemaReplica.Position position = replica.current(topic, deadline);
-      Optional<StoreRecord> floor = RestoredIds.floorFor(position.state(), image, topic);
+      Optional<StoreRecord> floor =
+          RestoredIds.floorFor(
+              position.state(), image, topic, partition.log().damage().lostOffsets());
       RegistryState state =
           floor.isPresent() ? floor.get().applyTo(position.state()) : position.state();
       Outcome outcome = decision.apply(state);

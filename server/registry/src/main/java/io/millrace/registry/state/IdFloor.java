@@ -4,8 +4,9 @@ package io.millrace.registry.state;
 /// up may have given IDs after the restored time, and clients and records still have them.
 ///
 /// @param restore identifies the restore that has raised it
-public record IdFloor(long restore, int id) {
-  public static final IdFloor NONE = new IdFloor(0, 0);
+/// @param lostBelow the end of the last lost offsets of the topic that have raised it
+public record IdFloor(long restore, int id, long lostBelow) {
+  public static final IdFloor NONE = new IdFloor(0, 0, 0);
 
   /// How many IDs a cluster is assumed to have given at most after the restored time.
   private static final int SKIPPED_IDS = 100_000;
@@ -23,6 +24,14 @@ public record IdFloor(long restore, int id) {
             .mapToInt(RegistryState.Ids::highest)
             .reduce(before, Math::max);
     long raised = (highest / SKIPPED_IDS + 1 + clusters) * SKIPPED_IDS;
-    return new IdFloor(restore, (int) Math.min(raised, HIGHEST));
+    return new IdFloor(restore, (int) Math.min(raised, HIGHEST), state.floor().lostBelow);
+  }
+
+  /// Returns the floor after damage to the topic, whose lost records may have had the highest IDs.
+  ///
+  /// @param losses the number of lost ranges, each of which may have had a floor
+  public static IdFloor afterLoss(RegistryState state, long lostBelow, int losses) {
+    IdFloor raised = after(state, state.floor().restore, losses);
+    return new IdFloor(raised.restore, raised.id, lostBelow);
   }
 }

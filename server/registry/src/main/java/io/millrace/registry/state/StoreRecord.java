@@ -64,7 +64,11 @@ public record StoreRecord(String key, @Nullable String value) {
   public static StoreRecord floor(IdFloor floor) {
     return new StoreRecord(
         key("NOOP", new Subject(Subject.DEFAULT_CONTEXT, ID_FLOOR)),
-        object().put("id", floor.id()).put("restore", floor.restore()).toString());
+        object()
+            .put("id", floor.id())
+            .put("restore", floor.restore())
+            .put("lostBelow", floor.lostBelow())
+            .toString());
   }
 
   private static String key(Version.Key version) {
@@ -121,7 +125,11 @@ public record StoreRecord(String key, @Nullable String value) {
     return switch (subject.name()) {
       case HIGHEST_ID -> state.withId(subject.context(), json.path("id").asInt(), true);
       case ID_FLOOR ->
-          state.withFloor(new IdFloor(json.path("restore").asLong(), json.path("id").asInt()));
+          state.withFloor(
+              new IdFloor(
+                  json.path("restore").asLong(),
+                  json.path("id").asInt(),
+                  json.path("lostBelow").asLong()));
       default -> state;
     };
   }

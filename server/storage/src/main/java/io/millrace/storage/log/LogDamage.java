@@ -2,11 +2,14 @@ package io.millrace.storage.log;
 
 import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.DamageMark;
+import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.recovery.LogRecovery;
 import io.millrace.storage.recovery.RecoveryCase;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 
 /// The damage found in a log, when it was opened or later. If acknowledged records are missing, a
@@ -37,6 +40,11 @@ public final class LogDamage {
   /// Whether acknowledged records may be missing and the loss is still unresolved.
   public boolean isUnresolved() {
     return isUnresolved;
+  }
+
+  /// Reads the offsets that this replica has lost, in order.
+  public List<OffsetRange> lostOffsets() throws IOException {
+    return LostOffsets.read(disk, path).orElse(List.of());
   }
 
   /// Whether the first records of the log are missing.
