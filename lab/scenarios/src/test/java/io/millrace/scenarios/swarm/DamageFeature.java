@@ -26,9 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class DamageFeature implements Feature {
   private static final Pattern RANGE = Pattern.compile("(\\d+)(?:-(\\d+))?");
 
+  private static final Pattern LOGGED =
+      Pattern.compile("this replica of (\\S+)-(\\d+) lacks the offsets (.*)");
+
   private final World world;
   private final Dice dice;
   private @Nullable Damage damage;
+  private int warningsRead;
 
   /// @param undo mends the file, as an operator does who has a copy of it
   private record Damage(SimulatedCluster.Node node, int deaths, Runnable undo) {}
@@ -106,6 +110,7 @@ final class DamageFeature implements Feature {
       damage = null;
     }
     if (world.counts().containsKey("damaged file")) {
+      readWarnings();
       for (SimulatedCluster.Node node : world.site().cluster().nodes()) {
         if (node.isServing()) {
           world.run("describe the logs", client -> readLosses(client, node));
@@ -154,14 +159,27 @@ final class DamageFeature implements Feature {
                           partition.partitionIndex())
                       .end();
         }
-        for (Matcher range = RANGE.matcher(missing); range.find(); ) {
-          long first = Long.parseLong(range.group(1));
-          long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
-          if (mayBeOnlyCopy(topic.name())) {
-            world.reportLoss(
-                new TopicPartition(topic.name(), partition.partitionIndex()), first, last);
-          }
-        }
+        report(new TopicPartition(topic.name(), partition.partitionIndex()), missing);
+      }
+    }
+  }
+
+  /// The status no longer lists a replica that has been moved away.
+  private void readWarnings() {
+    for (List<String> lines = world.warnings(); warningsRead < lines.size(); warningsRead++) {
+      Matcher line = LOGGED.matcher(lines.get(warningsRead));
+      if (line.matches()) {
+        report(new TopicPartition(line.group(1), Integer.parseInt(line.group(2))), line.group(3));
+      }
+    }
+  }
+
+  private void report(TopicPartition partition, String ranges) {
+    for (Matcher range = RANGE.matcher(ranges); range.find(); ) {
+      long first = Long.parseLong(range.group(1));
+      long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
+      if (mayBeOnlyCopy(partition.topic())) {
+        world.reportLoss(partition, first, last);
       }
     }
   }

@@ -292,6 +292,9 @@ final class LogLoader {
           opened.endOffset(),
           setAside.isEmpty() ? "" : "; set aside: " + setAside);
     }
+    if (!opened.findings().lost().isEmpty()) {
+      LOG.warn("this replica of {} lacks the offsets {}", partition, opened.findings().lost());
+    }
   }
 
   /// Renames the directory of a partition that does not belong there, so that it is kept.

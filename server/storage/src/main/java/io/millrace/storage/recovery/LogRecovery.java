@@ -58,8 +58,10 @@ public final class LogRecovery {
   /// The defects that recovery found in the log.
   ///
   /// @param setAside the files that were renamed because they could not be read completely
-  public record Findings(Set<RecoveryCase> cases, DamageMark damage, List<String> setAside) {
-    static final Findings NONE = new Findings(Set.of(), DamageMark.NONE, List.of());
+  /// @param lost the missing offsets, as far as they are known
+  public record Findings(
+      Set<RecoveryCase> cases, DamageMark damage, List<String> setAside, List<OffsetRange> lost) {
+    static final Findings NONE = new Findings(Set.of(), DamageMark.NONE, List.of(), List.of());
   }
 
   /// The checkpointed state and offsets of a log, known before its directory is read.

@@ -160,6 +160,6 @@ final class RecoveryFindings {
       JournalLoss.remove(disk, directory);
     }
     note(cases.isEmpty(), RecoveryCase.ENDS_AT_FLUSHED);
-    return new LogRecovery.Findings(cases, damage, setAside);
+    return new LogRecovery.Findings(cases, damage, setAside, LostOffsets.merged(lost));
   }
 }
