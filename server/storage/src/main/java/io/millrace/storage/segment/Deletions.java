@@ -8,16 +8,22 @@ import io.millrace.storage.file.LogNames;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Removes files `file.delete.delay.ms` after they were renamed, or when the directory is closed.
 /// Files left by a crash are removed after the next start.
+///
+/// The file system frees blocks within its next commit, which an fsync has to wait for. So each
+/// round removes a limited number of bytes. The limit grows while files are overdue.
 public final class Deletions {
   private static final Logger LOG = LoggerFactory.getLogger(Deletions.class);
 
@@ -25,12 +31,21 @@ public final class Deletions {
   /// done so.
   private static final long MIN_DELAY_NANOS = 1_000_000_000L;
 
+  /// What a round removes, and again for each second that the next file is overdue.
+  static final long ROUND_BYTES = 128L << 20;
+
   /// A step of a removal.
   public interface Removal {
     void run() throws IOException;
   }
 
-  private record Pending(long sinceNanos, long dueNanos, Removal removal) {}
+  /// Removes files until `bytes` are freed, and returns the freed bytes. Less means that it is
+  /// done.
+  private interface Files {
+    long remove(long bytes) throws IOException;
+  }
+
+  private record Pending(long sinceNanos, long dueNanos, Files files) {}
 
   private final Host host;
   private final Removal beforeUntraced;
@@ -59,7 +74,7 @@ public final class Deletions {
 
   private void addSegments(List<Segment> segments, String suffix, long delayMs) throws IOException {
     // The name of a file that is gone may soon be that of a new segment.
-    List<Segment> renamed = new ArrayList<>();
+    Deque<Segment> renamed = new ArrayDeque<>();
     for (Segment segment : segments) {
       try {
         segment.rename(suffix);
@@ -71,36 +86,60 @@ public final class Deletions {
     }
     add(
         delayMs,
-        () -> {
-          for (Segment segment : renamed) {
+        bytes -> {
+          long freed = 0;
+          while (freed < bytes && !renamed.isEmpty()) {
+            Segment segment = renamed.remove();
+            freed += segment.sizeInBytes();
             segment.deleteFiles();
           }
+          return freed;
         });
   }
 
   public void addFile(Path file, long delayMs) {
-    add(delayMs, () -> host.disk().delete(file));
+    add(delayMs, _ -> removeFile(host.disk(), file));
   }
 
   /// Deletes a partition's directory with all files in it.
   public void addDirectory(Path directory, long delayMs) {
-    add(delayMs, () -> remove(host.disk(), directory));
+    add(delayMs, bytes -> remove(host.disk(), directory, bytes));
   }
 
   /// Removes a partition's directory with all files in it.
   public static void remove(Disk disk, Path directory) throws IOException {
-    for (String name : disk.list(directory)) {
-      disk.delete(directory.resolve(name));
-    }
-    disk.delete(directory);
+    var _ = remove(disk, directory, Long.MAX_VALUE);
   }
 
-  private void add(long delayMs, Removal removal) {
+  private static long remove(Disk disk, Path directory, long bytes) throws IOException {
+    long freed = 0;
+    for (String name : disk.list(directory)) {
+      freed += removeFile(disk, directory.resolve(name));
+      if (freed >= bytes) {
+        return freed;
+      }
+    }
+    disk.delete(directory);
+    return freed;
+  }
+
+  private static long removeFile(Disk disk, Path file) throws IOException {
+    long size;
+    try {
+      size = disk.size(file);
+    } catch (NoSuchFileException e) {
+      size = 0;
+    }
+    disk.delete(file);
+    return size;
+  }
+
+  private void add(long delayMs, Files files) {
     long now = host.clock().nanos();
     long dueNanos = now + Math.min(delayMs, Integer.MAX_VALUE) * 1_000_000L;
     lock.lock();
     try {
-      pending.add(new Pending(now, dueNanos, removal));
+      pending.add(new Pending(now, dueNanos, files));
     } finally {
       lock.unlock();
     }
@@ -116,24 +155,26 @@ public final class Deletions {
     }
   }
 
-  /// Removes the files whose delay has expired.
+  /// Removes some of the files whose delay has expired.
   public void runDue() {
     long now = host.clock().nanos();
-    run(next -> now - next.dueNanos >= 0);
+    run(
+        next -> now - next.dueNanos >= 0,
+        next -> ROUND_BYTES * (1 + (now - next.dueNanos) / 1_000_000_000L));
   }
 
   /// Removes files before their delay has expired, because the disk is short of space.
   public void runEarly() {
     long now = host.clock().nanos();
-    run(next -> now - next.sinceNanos >= MIN_DELAY_NANOS);
+    run(next -> now - next.sinceNanos >= MIN_DELAY_NANOS, _ -> Long.MAX_VALUE);
   }
 
   /// Removes all files, because they have no more readers.
   public void runAll() {
-    run(_ -> true);
+    run(_ -> true, _ -> Long.MAX_VALUE);
   }
 
-  private void run(Predicate<Pending> isDue) {
+  private void run(Predicate<Pending> isDue, ToLongFunction<Pending> limit) {
     List<Pending> due = new ArrayList<>();
     lock.lock();
     try {
@@ -147,13 +188,25 @@ public final class Deletions {
     } finally {
       lock.unlock();
     }
+    long freed = 0;
+    List<Pending> unfinished = new ArrayList<>();
     for (Pending next : due) {
+      long allowed = limit.applyAsLong(next);
       try {
-        next.removal.run();
+        freed += freed < allowed ? next.files.remove(allowed - freed) : 0;
+        if (freed >= allowed) {
+          unfinished.add(next);
+        }
       } catch (IOException e) {
         // Leaked disk space is no reason to stop. The next start retries.
         LOG.warn("could not remove deleted files: {}", e.toString());
       }
+    }
+    lock.lock();
+    try {
+      pending.addAll(0, unfinished);
+    } finally {
+      lock.unlock();
     }
   }
 }
