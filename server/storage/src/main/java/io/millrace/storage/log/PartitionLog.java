@@ -151,7 +151,23 @@ public final class PartitionLog {
   /// Changes the configuration. It takes effect with the next append, flush and retention run.
   public void updateConfig(LogConfig newConfig) {
     rules = AppendRules.of(newConfig);
-    guarded.change(state -> state.configure(newConfig));
+    guarded.change(
+        state -> {
+          if (newConfig.flushing().durability() != state.config().flushing().durability()) {
+            writeTailIfPossible();
+          }
+          state.configure(newConfig);
+        });
+  }
+
+  /// Mode `replicated` acknowledges records before their flush, so they must leave the process
+  /// first.
+  private void writeTailIfPossible() {
+    try {
+      writeTail();
+    } catch (IOException _) {
+      // The directory is offline, or full. The journal's round for these records is under way.
+    }
   }
 
   /// The damage found when the log was opened.
