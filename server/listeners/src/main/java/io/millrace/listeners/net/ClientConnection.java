@@ -14,6 +14,7 @@ import io.millrace.listeners.request.Notices;
 import io.millrace.protocol.MalformedMessageException;
 import io.millrace.security.tls.NotTlsException;
 import io.millrace.security.tls.TlsException;
+import io.millrace.storage.file.BufferPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -73,7 +74,7 @@ public final class ClientConnection {
   record Shared(
       SharedReaders readers,
       RequestMemory memory,
-      ReadBuffers readBuffers,
+      BufferPool readBuffers,
       SendBuffers sendBuffers,
       LargeRequests large,
       RequestFailures failures,

@@ -2,6 +2,7 @@ package io.millrace.listeners.net;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Net;
+import io.millrace.storage.file.BufferPool;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,12 +11,17 @@ import org.jspecify.annotations.Nullable;
 /// Splits the bytes of a connection into frames, each prefixed with a four-byte length.
 ///
 /// Small frames stay in the read buffer, which also takes the bytes after them, so that a burst of
-/// small frames costs one read. Medium-sized frames use one of the [ReadBuffers] in its place, if
-/// one is free. A large frame gets a buffer of its own, which grows with the bytes that have
-/// arrived. So a false length costs little memory.
+/// small frames costs one read. Medium-sized frames use a pooled buffer in its place, if one is
+/// free. A large frame gets a buffer of its own, which grows with the bytes that have arrived. So a
+/// false length costs little memory.
 ///
 /// Used by the task that reads the connection.
 final class FrameReader {
+  /// The size of a pooled read buffer, which takes several produce requests with one read.
+  private static final int POOLED_BYTES = 512 * 1024;
+
+  private static final int MAX_POOLED = 48;
+
   /// The smallest request: API key, version, correlation id.
   static final int MIN_REQUEST = 8;
 
@@ -27,7 +33,7 @@ final class FrameReader {
 
   private final Net.Connection connection;
   private final RequestMemory memory;
-  private final @Nullable ReadBuffers readBuffers;
+  private final @Nullable BufferPool readBuffers;
   private int minFrame = MIN_REQUEST;
   private int maxFrame;
   private final ByteBuffer small = ByteBuffer.allocateDirect(INPUT_SIZE).limit(0);
@@ -50,7 +56,7 @@ final class FrameReader {
       Net.Connection connection,
       Clock clock,
       RequestMemory memory,
-      @Nullable ReadBuffers readBuffers,
+      @Nullable BufferPool readBuffers,
       int maxFrame) {
     this.readBuffers = readBuffers;
     this.arrival = new Progress(clock);
@@ -115,7 +121,7 @@ final class FrameReader {
   /// the stream.
   int readAvailable() throws IOException {
     if (isBulky) {
-      var _ = tryMakeRoom(ReadBuffers.BYTES);
+      var _ = tryMakeRoom(POOLED_BYTES);
     }
     compact();
     try {
@@ -165,7 +171,7 @@ final class FrameReader {
 
   /// Returns whether the read buffer takes that many bytes, after exchanging it if necessary.
   private boolean tryMakeRoom(long bytes) {
-    if (readBuffers != null && bytes > input.capacity() && bytes <= ReadBuffers.BYTES) {
+    if (readBuffers != null && bytes > input.capacity() && bytes <= POOLED_BYTES) {
       ByteBuffer larger = readBuffers.tryTake();
       input = larger == null ? input : larger.put(input).flip();
     }
@@ -173,7 +179,7 @@ final class FrameReader {
   }
 
   private void shrink() {
-    if (readBuffers != null && input.capacity() == ReadBuffers.BYTES) {
+    if (readBuffers != null && input.capacity() == POOLED_BYTES) {
       ByteBuffer large = input;
       input = small.clear().put(large).flip();
       readBuffers.giveBack(large);
@@ -268,5 +274,10 @@ final class FrameReader {
       input.flip();
     }
     return true;
+  }
+
+  /// Creates the read buffers of a server. A connection holds one only while it has bytes in it.
+  static BufferPool newPool() {
+    return new BufferPool(MAX_POOLED, () -> ByteBuffer.allocateDirect(POOLED_BYTES));
   }
 }

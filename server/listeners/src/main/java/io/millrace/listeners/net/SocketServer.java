@@ -88,7 +88,7 @@ public final class SocketServer {
         new ClientConnection.Shared(
             new SharedReaders(host),
             memory,
-            new ReadBuffers(),
+            FrameReader.newPool(),
             new SendBuffers(),
             large,
             failures,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.jdk.JdkHost;
+import io.millrace.storage.file.BufferPool;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.nio.ByteBuffer;
@@ -28,7 +29,7 @@ final class FrameReaderTest {
             throw new AssertionError(task, failure);
           });
 
-  private @Nullable ReadBuffers readBuffers = new ReadBuffers();
+  private @Nullable BufferPool readBuffers = FrameReader.newPool();
 
   /// How the bytes are split into reads makes no difference.
   @ParameterizedTest
@@ -69,7 +70,7 @@ final class FrameReaderTest {
 
   @Test
   void aReadBufferServesOneConnectionAfterTheOther() throws Exception {
-    ReadBuffers buffers = requireNonNull(readBuffers);
+    BufferPool buffers = requireNonNull(readBuffers);
     ByteBuffer known = requireNonNull(buffers.tryTake());
     buffers.giveBack(known);
     FrameReader reader = reader(List.of(encode(List.of(bytes(20_000, 1)))), new RequestMemory(1));

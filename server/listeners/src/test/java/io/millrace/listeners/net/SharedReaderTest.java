@@ -260,7 +260,7 @@ final class SharedReaderTest {
         new ClientConnection.Shared(
             new SharedReaders(host),
             new RequestMemory(1 << 20),
-            new ReadBuffers(),
+            FrameReader.newPool(),
             new SendBuffers(),
             new LargeRequests(host.clock(), 1 << 30),
             new RequestFailures(),

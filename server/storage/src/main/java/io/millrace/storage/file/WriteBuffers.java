@@ -4,10 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// The memory outside the heap in which appended bytes wait to be written to their segments. All
@@ -21,8 +18,8 @@ public final class WriteBuffers {
   private static final int MAX_STAGING_BUFFERS = 16;
   private static final int HEAP_STAGING_BYTES = 64 << 10;
 
-  private final Deque<ByteBuffer> staging = new ConcurrentLinkedDeque<>();
-  private final AtomicInteger stagingCount = new AtomicInteger();
+  private final BufferPool staging =
+      new BufferPool(MAX_STAGING_BUFFERS, () -> aligned(STAGING_BYTES));
   private final ReentrantLock lock = new ReentrantLock();
 
   /// The most recently used chunk is reused first, because it is likely to be in a CPU cache.
@@ -71,24 +68,13 @@ public final class WriteBuffers {
   /// Returns a buffer of whole blocks for one read or write of a file. If many are in progress, it
   /// is on the heap, and the JDK copies it again.
   public ByteBuffer takeStaging() {
-    ByteBuffer used = staging.poll();
-    if (used != null) {
-      return used;
-    }
-    if (stagingCount.getAndUpdate(count -> Math.min(count + 1, MAX_STAGING_BUFFERS))
-        < MAX_STAGING_BUFFERS) {
-      try {
-        return aligned(STAGING_BYTES);
-      } catch (OutOfMemoryError e) {
-        stagingCount.set(MAX_STAGING_BUFFERS); // Each further attempt would take half a second.
-      }
-    }
-    return ByteBuffer.allocate(HEAP_STAGING_BYTES);
+    ByteBuffer pooled = staging.tryTake();
+    return pooled != null ? pooled : ByteBuffer.allocate(HEAP_STAGING_BYTES);
   }
 
   public void releaseStaging(ByteBuffer buffer) {
     if (buffer.isDirect()) {
-      staging.push(buffer);
+      staging.giveBack(buffer);
     }
   }
 
@@ -146,9 +132,7 @@ public final class WriteBuffers {
     try {
       if (!wasUsed && taken == 0) {
         free.clear();
-        while (staging.poll() != null) {
-          stagingCount.decrementAndGet();
-        }
+        staging.trim();
         allocated = 0;
       }
       wasUsed = false;

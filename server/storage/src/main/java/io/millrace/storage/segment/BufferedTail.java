@@ -216,12 +216,12 @@ final class BufferedTail {
       TailRun run;
       int from;
       CacheUse use;
-      boolean continuesDisk;
+      boolean isDirect;
       lock.lock();
       try {
         open = file;
         from = written;
-        continuesDisk = start <= TailRun.blockStart(from) && TailRun.blockStart(from) <= settled;
+        isDirect = goal != Goal.EMPTY && suitsDirectIo() && TailRun.blockStart(from) <= settled;
         use = goal == Goal.EMPTY || lacksDirectIo ? CacheUse.PAGE_CACHE : cache;
         int first = Math.max(0, TailRun.blockStart(from) - base) / CHUNK_BYTES;
         run =
@@ -233,8 +233,7 @@ final class BufferedTail {
         lock.unlock();
       }
       if (open != null) {
-        boolean isDirect =
-            use.allowsDirectIo() && run.end() - from >= MIN_DIRECT_BYTES && continuesDisk;
+
         int to = isDirect ? writeBlocks(open, run, from) : from;
         if (!isDirect || goal != Goal.MOST) {
           run.write(open, to, run.end(), buffers);
@@ -248,16 +247,19 @@ final class BufferedTail {
     }
   }
 
+  @GuardedBy("lock")
+  private boolean suitsDirectIo() {
+    return cache.allowsDirectIo()
+        && !lacksDirectIo
+        && end - written >= MIN_DIRECT_BYTES
+        && TailRun.blockStart(written) >= start;
+  }
+
   /// Whether only bytes in the page cache keep the next run from direct IO.
   private boolean needsForce() {
     lock.lock();
     try {
-      int first = TailRun.blockStart(written);
-      return cache.allowsDirectIo()
-          && !lacksDirectIo
-          && end - written >= MIN_DIRECT_BYTES
-          && first >= start
-          && first > settled;
+      return suitsDirectIo() && TailRun.blockStart(written) > settled;
     } finally {
       lock.unlock();
     }
