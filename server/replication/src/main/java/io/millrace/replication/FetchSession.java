@@ -35,7 +35,7 @@ public final class FetchSession {
   public static final int NO_SESSION = 0;
 
   /// The heap used by one partition of a session, including its watchers but not its topic name.
-  private static final int PARTITION_BYTES = 280;
+  private static final int PARTITION_BYTES = 320;
 
   private final int id;
   private final boolean byTopicId;

@@ -33,15 +33,17 @@ public record FetchedPartition(
   public record Offsets(long highWatermark, long lastStable, long logStart) {
     static final Offsets UNKNOWN = new Offsets(-1, -1, -1);
 
-    /// The last stable offset is read first, so that it is never above the high watermark. A
-    /// replica is told where the local log starts.
-    static Offsets of(HostedPartition partition, boolean isForReplica) {
-      long lastStable = partition.lastStableOffset();
+    /// Returns the current offsets of a partition, as this object if they are the same. The last
+    /// stable offset is read first, so that it is never above the high watermark. A replica is told
+    /// where the local log starts.
+    Offsets refreshed(HostedPartition partition, boolean isForReplica) {
+      long stable = partition.lastStableOffset();
+      long committed = partition.highWatermark();
       PartitionLog log = partition.log();
-      return new Offsets(
-          partition.highWatermark(),
-          lastStable,
-          isForReplica ? log.logStartOffset() : log.firstOffset());
+      long start = isForReplica ? log.logStartOffset() : log.firstOffset();
+      return committed == highWatermark && stable == lastStable && start == logStart
+          ? this
+          : new Offsets(committed, stable, start);
     }
   }
 
@@ -65,15 +67,19 @@ public record FetchedPartition(
 
   /// The result for a consumer that should read from another broker.
   static FetchedPartition elsewhere(PartitionKey key, HostedPartition partition, int brokerId) {
+    return empty(key, Offsets.UNKNOWN.refreshed(partition, false), brokerId);
+  }
+
+  static FetchedPartition empty(PartitionKey key, Offsets offsets, int preferredReadReplica) {
     return new FetchedPartition(
         key,
         ErrorCode.NONE,
-        Offsets.of(partition, false),
+        offsets,
         Optional.empty(),
         RecordData.EMPTY,
         false,
         List.of(),
-        brokerId);
+        preferredReadReplica);
   }
 
   /// Whether the result is sent immediately: an error, a divergence, or a preferred read replica.

@@ -22,12 +22,12 @@ import org.slf4j.LoggerFactory;
 /// One partition in a [FetchSession]: the client's fetch position, and the offsets last sent to it.
 ///
 /// Used by the task that has the session's turn, except for [#onChange] and `hasArrived`.
-final class PartitionFetch implements HostedPartition.Watcher {
+final class PartitionFetch implements HostedPartition.Watcher, Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFetch.class);
 
   final PartitionKey key;
   private final FetchSession session;
-  private final Runnable onDownload = this::onChange;
+
   private @Nullable HostedPartition partition;
   private FetchPosition position;
   private FetchedPartition.Offsets told = FetchedPartition.Offsets.UNKNOWN;
@@ -52,6 +52,10 @@ final class PartitionFetch implements HostedPartition.Watcher {
 
   /// The offset at which the records of the last read begin.
   private long readFrom;
+
+  /// The last result without records. A waiting fetch polls its partitions several times, and most
+  /// of them have no news.
+  private @Nullable FetchedPartition idle;
 
   /// Whether the partition is in the queue of the session.
   boolean isReady;
@@ -107,6 +111,12 @@ final class PartitionFetch implements HostedPartition.Watcher {
   @Override
   public void onChange() {
     session.markReady(this);
+  }
+
+  /// Called when a download has ended.
+  @Override
+  public void run() {
+    onChange();
   }
 
   /// Reads the available records, up to `maxBytes`. With `atLeastOneBatch` it reads one batch even
@@ -293,7 +303,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
       boolean atLeastOneBatch)
       throws IOException {
     FetchedPartition.Offsets offsets =
-        FetchedPartition.Offsets.of(current, session.reader().isReplica());
+        (idle == null ? told : idle.offsets()).refreshed(current, session.reader().isReplica());
     if (divergence.isPresent() && divergence.get().endOffset() < 0) {
       // The client's epoch is unknown here, so the point of divergence cannot be determined.
       return outOfRange(current);
@@ -305,8 +315,14 @@ final class PartitionFetch implements HostedPartition.Watcher {
       end = current.log().logEndOffset();
     }
     readableEnd = Math.max(offsets.highWatermark(), end);
+    if (divergence.isEmpty() && position.fetchOffset() >= end) {
+      if (idle == null || !idle.offsets().equals(offsets)) {
+        idle = FetchedPartition.empty(key, offsets, FetchedPartition.NO_REPLICA);
+      }
+      return idle;
+    }
     Read<Content> read =
-        divergence.isEmpty() && position.fetchOffset() < end && release.isNever()
+        divergence.isEmpty() && release.isNever()
             ? readRecords(current, limits, end, maxBytes, atLeastOneBatch)
                 .then(records -> contentOf(current, records, isCommittedOnly, atLeastOneBatch))
             : Read.ready(Content.NONE);
@@ -315,7 +331,7 @@ final class PartitionFetch implements HostedPartition.Watcher {
           case Read.Ready<Content>(Content ready) -> ready;
           case Read.Pending<Content> pending -> {
             // The fetch goes on as if the partition had no records yet, so others do not wait.
-            pending.whenDone(onDownload);
+            pending.whenDone(this);
             yield Content.NONE;
           }
         };

@@ -168,7 +168,11 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
 
   private static Map<PartitionKey, FetchPosition> positions(
       FetchRequest request, boolean byTopicId) {
-    Map<PartitionKey, FetchPosition> positions = new LinkedHashMap<>();
+    int count = 0;
+    for (FetchRequest.FetchTopic topic : request.topics()) {
+      count += topic.partitions().size();
+    }
+    Map<PartitionKey, FetchPosition> positions = LinkedHashMap.newLinkedHashMap(count);
     for (FetchRequest.FetchTopic topic : request.topics()) {
       for (FetchRequest.FetchPartition partition : topic.partitions()) {
         PartitionKey key =
@@ -236,8 +240,12 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     List<FetchResponse.FetchableTopicResponse> topics = new ArrayList<>();
     for (int i = 0; i < fetched.size(); ) {
       PartitionKey first = fetched.get(i).key();
-      List<FetchResponse.PartitionData> partitions = new ArrayList<>();
-      for (; i < fetched.size() && isSameTopic(first, fetched.get(i).key()); i++) {
+      int end = i + 1;
+      while (end < fetched.size() && isSameTopic(first, fetched.get(end).key())) {
+        end++;
+      }
+      List<FetchResponse.PartitionData> partitions = new ArrayList<>(end - i);
+      for (; i < end; i++) {
         partitions.add(partition(fetched.get(i)));
       }
       topics.add(
