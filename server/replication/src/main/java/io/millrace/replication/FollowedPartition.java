@@ -48,6 +48,7 @@ public final class FollowedPartition implements HostedPartition {
   private final PartitionLog log;
   private final int leader;
   private final int leaderEpoch;
+  private final boolean wereAllInSync;
   private final ReentrantLock lock = new ReentrantLock();
   private final Watchers watchers = new Watchers();
 
@@ -94,6 +95,7 @@ public final class FollowedPartition implements HostedPartition {
     this.log = replica.log();
     this.leader = registration.leader();
     this.leaderEpoch = registration.leaderEpoch();
+    this.wereAllInSync = registration.isr().size() == registration.replicas().size();
     this.uncleanEpoch = registration.uncleanEpoch();
     replica.noteFollowing();
     replica.onFlush(null);
@@ -161,6 +163,14 @@ public final class FollowedPartition implements HostedPartition {
   /// The leader's high watermark in its last response; `Long.MAX_VALUE` before the first.
   long leaderHighWatermark() {
     return leaderHighWatermark;
+  }
+
+  /// Whether the replica lacks committed records. Before the leader's first response, that is
+  /// assumed unless all replicas were in sync.
+  boolean isBehind() {
+    return leaderHighWatermark == Long.MAX_VALUE
+        ? !wereAllInSync
+        : log.logEndOffset() < leaderHighWatermark;
   }
 
   /// Whether the replica has stopped fetching for good, because its role has ended or its log

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /// The follower's side of a fetch session (KIP-227). It remembers what the leader knows, so that a
 /// request lists only changed partitions. Used by one task.
@@ -33,7 +34,10 @@ final class FollowerSession {
   }
 
   /// Returns a fetch of these partitions, without those that are not followed any more.
-  FetchRequest request(List<FollowedPartition> partitions, int maxWaitMs) {
+  FetchRequest request(
+      List<FollowedPartition> partitions,
+      ToIntFunction<FollowedPartition> maxBytes,
+      int maxWaitMs) {
     if (epoch == 0) {
       told.clear();
     }
@@ -49,7 +53,7 @@ final class FollowerSession {
       if (!position.get().equals(told.put(key, position.get()))) {
         changed
             .computeIfAbsent(key.topicId(), _ -> new ArrayList<>())
-            .add(entry(partition, position.get()));
+            .add(entry(partition, position.get(), maxBytes.applyAsInt(partition)));
       }
     }
     told.keySet().removeAll(gone.keySet());
@@ -74,15 +78,15 @@ final class FollowerSession {
         .build();
   }
 
-  private FetchRequest.FetchPartition entry(
-      FollowedPartition partition, FollowedPartition.Position position) {
+  private static FetchRequest.FetchPartition entry(
+      FollowedPartition partition, FollowedPartition.Position position, int maxBytes) {
     return FetchRequest.FetchPartition.builder()
         .partition(partition.name().partition())
         .currentLeaderEpoch(position.currentLeaderEpoch())
         .fetchOffset(position.fetchOffset())
         .lastFetchedEpoch(position.lastFetchedEpoch())
         .logStartOffset(position.logStartOffset())
-        .partitionMaxBytes(options.partitionMaxBytes())
+        .partitionMaxBytes(maxBytes)
         .highWatermark(partition.highWatermark())
         .build();
   }

@@ -16,9 +16,7 @@ public record FollowerThrottles(ReplicationThrottle configured, ReplicationThrot
     Replica replica = partition.replica();
     ReplicationThrottle throttle =
         replica.throttled().asFollower() ? configured : replica.isBalancing() ? balancing : null;
-    return throttle != null && partition.log().logEndOffset() < partition.leaderHighWatermark()
-        ? throttle
-        : null;
+    return throttle != null && partition.isBehind() ? throttle : null;
   }
 
   /// Hands a response to its partition, and counts its bytes.

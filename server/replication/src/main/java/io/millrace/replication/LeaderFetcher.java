@@ -15,7 +15,6 @@ import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,6 +50,11 @@ final class LeaderFetcher {
   /// of a long poll, so this is well above the time of a flush on a busy disk.
   private static final Duration MAX_FLUSH_WAIT = Duration.ofSeconds(1);
 
+  private static final Duration THROTTLED_FLUSH_CHECK = Duration.ofMillis(5);
+
+  /// The least that a fetch requests for a throttled partition.
+  private static final int MIN_THROTTLED_BYTES = 32 << 10;
+
   private final int leader;
   private final Clock clock;
   private final LeaderConnections connections;
@@ -71,9 +75,14 @@ final class LeaderFetcher {
   /// Used by the task only.
   private int failures;
 
-  /// When the first partition that the next fetch leaves out is due. The leader must respond by
-  /// then. Used by the task only.
-  private Deadline nextDue = Deadline.NEVER;
+  /// How long the last fetch has taken, with its appends. Used by the task only.
+  private long fetchNanos;
+
+  /// The partitions of a fetch.
+  ///
+  /// @param throttled how many of them are catching up under a throttle
+  /// @param due when the first partition that is left out is due. The leader must respond by then
+  private record Turn(List<FollowedPartition> partitions, int throttled, Deadline due) {}
 
   /// A partition, and when it may be fetched.
   private static final class Slot {
@@ -81,6 +90,9 @@ final class LeaderFetcher {
     int failures;
     Deadline notBefore;
     boolean isHalted;
+
+    /// Whether the fetch in progress includes the partition.
+    boolean isFetched;
 
     /// When the flush in progress counts as late; never if there is none.
     Deadline flushDue = Deadline.NEVER;
@@ -152,9 +164,11 @@ final class LeaderFetcher {
   /// The body of the task.
   void run() throws InterruptedException {
     try {
-      for (List<FollowedPartition> next = next(); !next.isEmpty(); next = next()) {
+      for (Turn next = next(); next != null; next = next()) {
         try {
+          long start = clock.nanos();
           fetch(next);
+          fetchNanos = clock.nanos() - start;
           failures = 0;
         } catch (IOException e) {
           disconnect();
@@ -179,8 +193,8 @@ final class LeaderFetcher {
     }
   }
 
-  /// Waits for partitions that can be fetched. Returns none when the task has to end.
-  private List<FollowedPartition> next() throws InterruptedException {
+  /// Waits for partitions that can be fetched. Returns null when the task has to end.
+  private @Nullable Turn next() throws InterruptedException {
     lock.lock();
     try {
       while (!stop.isGiven()) {
@@ -189,7 +203,9 @@ final class LeaderFetcher {
         List<Slot> flushing = new ArrayList<>();
 
         long now = clock.nanos();
+        int throttled = 0;
         for (Slot slot : slots.values()) {
+          slot.isFetched = false;
           if (slot.isHalted || slot.partition.hasStopped()) {
             continue;
           }
@@ -201,7 +217,12 @@ final class LeaderFetcher {
             wait = wait.earlier(heldUntil);
           } else if (slot.partition.mayReportEnd()) {
             slot.flushDue = Deadline.NEVER;
+            slot.isFetched = true;
+            throttled += throttle == null ? 0 : 1;
             ready.add(slot.partition);
+          } else if (throttle != null) {
+            // Producers do not wait for this partition, so the others do not wait for its flush.
+            wait = wait.earlier(Deadline.after(now, THROTTLED_FLUSH_CHECK));
           } else {
             slot.flushDue = slot.flushDue.earlier(Deadline.after(now, MAX_FLUSH_WAIT));
             flushing.add(slot);
@@ -209,8 +230,7 @@ final class LeaderFetcher {
         }
         Deadline flushesDue = awaitedUntil(flushing, now);
         if (!ready.isEmpty() && flushesDue.isNever()) {
-          nextDue = wait;
-          return ready;
+          return new Turn(ready, throttled, wait);
         }
         if (!flushing.isEmpty()) {
           // The failure of a log directory does not signal `changed`, so the wait has a limit.
@@ -218,7 +238,7 @@ final class LeaderFetcher {
         }
         clock.await(lock, changed, wait);
       }
-      return List.of();
+      return null;
     } finally {
       lock.unlock();
     }
@@ -246,15 +266,29 @@ final class LeaderFetcher {
     return !logs.isEmpty() && logs.stream().anyMatch(slot.partition.log()::sharesDirectoryWith);
   }
 
-  private void fetch(List<FollowedPartition> partitions) throws IOException, InterruptedException {
+  /// Spreads the bytes of throttled partitions over all fetches. In one large response they would
+  /// delay the partitions that producers wait for.
+  private int maxBytes(FollowedPartition partition, Turn turn) {
+    ReplicationThrottle throttle = throttles.of(partition);
+    if (throttle == null || turn.throttled == turn.partitions.size()) {
+      return options.partitionMaxBytes();
+    }
+    long share = throttle.bytesIn(fetchNanos) / Math.max(1, turn.throttled);
+    return (int) Math.min(Math.max(share, MIN_THROTTLED_BYTES), options.partitionMaxBytes());
+  }
+
+  private void fetch(Turn turn) throws IOException, InterruptedException {
+    List<FollowedPartition> partitions = turn.partitions;
     LeaderConnection open = connection;
     if (open == null) {
       open = connections.connect(leader);
       connection = open;
       session.reset();
     }
-    long waitNanos = Math.min(nextDue.remainingNanos(clock.nanos()), options.maxWait().toNanos());
-    FetchRequest request = session.request(partitions, (int) Math.ceilDiv(waitNanos, 1_000_000));
+    long waitNanos = Math.min(turn.due.remainingNanos(clock.nanos()), options.maxWait().toNanos());
+    FetchRequest request =
+        session.request(
+            partitions, each -> maxBytes(each, turn), (int) Math.ceilDiv(waitNanos, 1_000_000));
     FetchResponse response = open.fetch(request, clock.deadlineIn(options.maxWait().plus(GRACE)));
     ErrorCode error = session.take(response);
     if (error != ErrorCode.NONE) {
@@ -262,11 +296,11 @@ final class LeaderFetcher {
       stop.await(FIRST_BACKOFF);
       return;
     }
-    Set<FollowedPartition> asked = new HashSet<>(partitions);
+
     try {
       for (FetchResponse.FetchableTopicResponse topic : response.responses()) {
         for (FetchResponse.PartitionData answer : topic.partitions()) {
-          take(PartitionKey.byId(topic.topicId(), answer.partitionIndex()), answer, asked);
+          take(PartitionKey.byId(topic.topicId(), answer.partitionIndex()), answer);
         }
       }
     } finally {
@@ -318,8 +352,7 @@ final class LeaderFetcher {
     return true;
   }
 
-  private void take(
-      PartitionKey key, FetchResponse.PartitionData answer, Set<FollowedPartition> asked) {
+  private void take(PartitionKey key, FetchResponse.PartitionData answer) {
     Slot slot;
     lock.lock();
     try {
@@ -329,7 +362,7 @@ final class LeaderFetcher {
     }
     // If another object has replaced the partition, the response does not begin at the end of its
     // log.
-    if (slot == null || !asked.contains(slot.partition)) {
+    if (slot == null || !slot.isFetched) {
       return;
     }
     FollowedPartition.Progress progress = throttles.take(slot.partition, answer, flushes);

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.storage.file.Durability;
 import io.millrace.storage.log.AppendResult;
 import io.millrace.storage.log.DeferredFlushes;
@@ -68,6 +69,10 @@ public final class LedPartition implements HostedPartition {
   private volatile int replicaCount;
   private volatile int isrSize;
   private volatile boolean closed;
+
+  /// The next leadership of this broker, if [#renew] has ended this one.
+  @GuardedBy("lock")
+  private @Nullable LedPartition successor;
 
   private record CommitListener(long endOffset, Runnable listener) {}
 
@@ -147,6 +152,37 @@ public final class LedPartition implements HostedPartition {
     advance();
   }
 
+  /// Whether the next leader epoch only removes replicas, as at the end of a move.
+  public boolean isRenewedBy(PartitionRegistration next) {
+    return !closed
+        && next.leaderEpoch() == leaderEpoch + 1
+        && next.uncleanEpoch() <= leaderEpoch
+        && !next.replicas().containsAll(registration().replicas());
+  }
+
+  /// Begins the next leader epoch, for which [#isRenewedBy] holds. No other broker has led in
+  /// between, so the log is unchanged, and producers continue there without an error. The caller
+  /// closes this object.
+  public LedPartition renew(PartitionRegistration next, int minInsyncReplicas) throws IOException {
+    lock.lock();
+    try {
+      closed = true;
+      successor = new LedPartition(replica, next, context, minInsyncReplicas);
+      return successor;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private @Nullable LedPartition successor() {
+    lock.lock();
+    try {
+      return successor;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// The latest state of the partition that is known here.
   public PartitionRegistration registration() {
     lock.lock();
@@ -217,15 +253,23 @@ public final class LedPartition implements HostedPartition {
 
   /// Appends batches of a producer that may open a transaction, which was verified under `guard`.
   ///
-  /// Throws [io.millrace.protocol.record.InvalidBatchException] with `INVALID_TXN_STATE` if the
-  /// guard is stale, because the transaction has ended meanwhile. The error is
-  /// `NOT_LEADER_OR_FOLLOWER` if the leadership has ended.
+  /// Throws [InvalidBatchException] with `INVALID_TXN_STATE` if the guard is stale, because the
+  /// transaction has ended meanwhile. The error is `NOT_LEADER_OR_FOLLOWER` if the leadership has
+  /// ended.
   ///
   /// @param flushes null if the flusher is to be woken at once
   public AppendResult append(
       ByteBuffer batches, VerificationGuard guard, @Nullable DeferredFlushes flushes)
       throws IOException {
-    return appended(log.append(batches, leaderEpoch, AppendOrigin.CLIENT, guard, flushes));
+    try {
+      return appended(log.append(batches, leaderEpoch, AppendOrigin.CLIENT, guard, flushes));
+    } catch (InvalidBatchException e) {
+      LedPartition next = e.errorCode() == ErrorCode.NOT_LEADER_OR_FOLLOWER ? successor() : null;
+      if (next == null) {
+        throw e;
+      }
+      return next.append(batches, guard, flushes);
+    }
   }
 
   /// Appends batches of a coordinator on this node, which has verified its transactions itself.
@@ -309,6 +353,10 @@ public final class LedPartition implements HostedPartition {
     while (true) {
       Deadline look = clock.deadlineIn(TOUCH_CHECK).earlier(deadline);
       ErrorCode outcome = awaitCommitted(endOffset, look);
+      LedPartition next = outcome == ErrorCode.NOT_LEADER_OR_FOLLOWER ? successor() : null;
+      if (next != null) {
+        return next.awaitAcknowledged(endOffset, deadline);
+      }
       boolean isDecided = outcome == ErrorCode.NONE || outcome == ErrorCode.NOT_LEADER_OR_FOLLOWER;
       if (isDecided || clock.isPast(deadline)) {
         return outcome;

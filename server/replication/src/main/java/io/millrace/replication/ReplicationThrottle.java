@@ -54,6 +54,16 @@ public final class ReplicationThrottle {
     }
   }
 
+  /// The bytes that the rate allows in this time.
+  long bytesIn(long nanos) {
+    lock.lock();
+    try {
+      return (long) (bytesPerSecond * (nanos / 1e9));
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Notes a transfer.
   public void record(int bytes) {
     lock.lock();

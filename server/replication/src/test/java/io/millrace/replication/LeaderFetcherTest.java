@@ -45,27 +45,46 @@ final class LeaderFetcherTest {
     public void close() {}
   }
 
-  @Test
-  void aLongPollEndsWhenAPartitionThatItLeavesOutIsDue() {
+  /// Fetches two partitions that are not in sync. The second one is throttled.
+  private void fetchForAWhile() {
     var options =
         new FetcherOptions(
             0, () -> 1, Duration.ofMillis(500), 1, 1 << 20, 1 << 20, Duration.ofSeconds(1));
     var registration =
-        new PartitionRegistration(
-            1, 4, 0, List.of(0, 1), List.of(0, 1), PartitionRegistration.NEVER);
+        new PartitionRegistration(1, 4, 0, List.of(0, 1), List.of(1), PartitionRegistration.NEVER);
     logs.run(
         () -> {
           Clock clock = logs.host.clock();
           var throttles =
               new FollowerThrottles(new ReplicationThrottle(clock), new ReplicationThrottle(clock));
           var fetcher = new LeaderFetcher(1, clock, _ -> new LateLeader(), options, throttles);
+          throttles.balancing().limitTo(1 << 20);
           for (int i = 0; i < 2; i++) {
-            fetcher.add(
-                new FollowedPartition(new Replica(logs.log(i, Durability.FSYNC)), registration));
+            var replica = new Replica(logs.log(i, Durability.FSYNC));
+            replica.setBalancing(i == 1);
+            fetcher.add(new FollowedPartition(replica, registration));
           }
           logs.host.tasks().start("fetcher", fetcher::run);
           clock.sleep(Duration.ofMillis(100));
         });
+  }
+
+  @Test
+  void aThrottledPartitionGetsSmallPiecesBesideOthersAndLargeOnesAlone() {
+    fetchForAWhile();
+
+    assertThat(requests)
+        .extracting(
+            each ->
+                each.topics().getFirst().partitions().stream()
+                    .map(FetchRequest.FetchPartition::partitionMaxBytes)
+                    .toList())
+        .startsWith(List.of(1 << 20, 32 << 10), List.of(1 << 20));
+  }
+
+  @Test
+  void aLongPollEndsWhenAPartitionThatItLeavesOutIsDue() {
+    fetchForAWhile();
 
     assertThat(requests).extracting(FetchRequest::maxWaitMs).containsExactly(500, 2, 500);
     assertThat(requests)

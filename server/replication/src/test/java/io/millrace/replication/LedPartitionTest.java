@@ -2,6 +2,7 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.file.Durability;
@@ -225,5 +226,34 @@ final class LedPartitionTest {
     // The requirement is capped at the number of replicas.
     fsynced().updateMinInsyncReplicas(2);
     assertThat(fsynced().hasEnoughReplicas()).isTrue();
+  }
+
+  @Test
+  void producersGetNoErrorWhenAnEpochOnlyRemovesAReplica() {
+    logs.run(
+        () -> {
+          var both =
+              new PartitionRegistration(
+                  0, 4, 0, List.of(0, 1), List.of(0, 1), PartitionRegistration.NEVER);
+          var first =
+              new LedPartition(
+                  new Replica(logs.log(2, Durability.FSYNC)),
+                  both,
+                  LeaderContext.alone(logs.host.clock()),
+                  1);
+          first.append(logs.batch(1, 100));
+          assertThat(first.isRenewedBy(PartitionRegistration.alone(0, 6))).isFalse();
+          assertThat(first.isRenewedBy(PartitionRegistration.alone(0, 5))).isTrue();
+
+          LedPartition second = first.renew(PartitionRegistration.alone(0, 5), 1);
+          first.close();
+          first.append(logs.batch(1, 100));
+
+          assertThat(first.awaitAcknowledged(2, Deadline.NEVER)).isEqualTo(ErrorCode.NONE);
+          assertThat(second.log().epochAt(1)).isEqualTo(5);
+          second.close();
+          assertThat(first.awaitAcknowledged(3, Deadline.NEVER))
+              .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        });
   }
 }

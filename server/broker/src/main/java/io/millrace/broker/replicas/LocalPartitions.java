@@ -294,7 +294,9 @@ public final class LocalPartitions implements ImageListener {
       }
       if (!placement.hasLeader() || !tryPrepareForRole(name, replica, placement)) {
         roles.end(name);
-      } else if (placement.leader() == brokerId && !tryPrepareLeader(name, replica, placement)) {
+      } else if (placement.leader() == brokerId
+          && !roles.keepsLeading(name, registration)
+          && !tryPrepareLeader(name, replica, placement)) {
         unopened.add(name);
       } else if (placement.leader() == brokerId) {
         roles.lead(name, replica, registration, config.get(BrokerKeys.MIN_INSYNC_REPLICAS));
@@ -340,9 +342,7 @@ public final class LocalPartitions implements ImageListener {
   /// Returns whether the hooks let a replica lead.
   private boolean tryPrepareLeader(TopicPartition name, Replica replica, Partition placement)
       throws IOException {
-    if (roles.leads(name, placement.leaderEpoch())) {
-      return true;
-    }
+
     roles.end(name);
     for (ReplicaHook hook : storage.hooks()) {
       if (!hook.tryPrepareLeader(replica, placement)) {

@@ -52,8 +52,13 @@ public final class ReplicaRoles {
       led.get().update(registration, minInsyncReplicas);
       return;
     }
-    end(name);
-    LedPartition partition = new LedPartition(replica, registration, context, minInsyncReplicas);
+    LedPartition partition;
+    if (led.isPresent() && led.get().isRenewedBy(registration)) {
+      partition = renew(led.get(), registration, minInsyncReplicas);
+    } else {
+      end(name);
+      partition = new LedPartition(replica, registration, context, minInsyncReplicas);
+    }
     if (registration.uncleanEpoch() == registration.leaderEpoch()) {
       LOG.warn(
           "This broker leads {} after an unclean election: what was committed from offset {} on may be"
@@ -66,9 +71,25 @@ public final class ReplicaRoles {
     listeners.forEach(listener -> listener.onLeading(partition));
   }
 
-  /// Whether this broker leads a partition in that epoch.
-  boolean leads(TopicPartition name, int leaderEpoch) {
-    return partitions.find(name).filter(led -> led.leaderEpoch() == leaderEpoch).isPresent();
+  private LedPartition renew(
+      LedPartition led, PartitionRegistration registration, int minInsyncReplicas)
+      throws IOException {
+    listeners.forEach(listener -> listener.onResigning(led.name()));
+    try {
+      return led.renew(registration, minInsyncReplicas);
+    } catch (IOException e) {
+      partitions.remove(led.name());
+      throw e;
+    }
+  }
+
+  /// Whether this broker leads a partition, and continues to without a break.
+  boolean keepsLeading(TopicPartition name, PartitionRegistration registration) {
+    return partitions
+        .find(name)
+        .filter(
+            led -> led.leaderEpoch() == registration.leaderEpoch() || led.isRenewedBy(registration))
+        .isPresent();
   }
 
   /// Makes a replica follow the leader of its partition, or notifies a follower of changes within
