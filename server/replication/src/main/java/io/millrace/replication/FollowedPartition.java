@@ -48,7 +48,7 @@ public final class FollowedPartition implements HostedPartition {
   private final PartitionLog log;
   private final int leader;
   private final int leaderEpoch;
-  private final boolean wereAllInSync;
+
   private final ReentrantLock lock = new ReentrantLock();
   private final Watchers watchers = new Watchers();
 
@@ -61,6 +61,11 @@ public final class FollowedPartition implements HostedPartition {
 
   private volatile int uncleanEpoch;
   private volatile boolean closed;
+  private volatile boolean wasInSync;
+
+  // Used by the fetcher only.
+  private int catchUpBytes = 32 << 10;
+  private long lastLag = Long.MAX_VALUE;
 
   /// How often this role has waited for the store although the leader had the records.
   @GuardedBy("lock")
@@ -95,7 +100,7 @@ public final class FollowedPartition implements HostedPartition {
     this.log = replica.log();
     this.leader = registration.leader();
     this.leaderEpoch = registration.leaderEpoch();
-    this.wereAllInSync = registration.isr().size() == registration.replicas().size();
+
     this.uncleanEpoch = registration.uncleanEpoch();
     replica.noteFollowing();
     replica.onFlush(null);
@@ -166,11 +171,29 @@ public final class FollowedPartition implements HostedPartition {
   }
 
   /// Whether the replica lacks committed records. Before the leader's first response, that is
-  /// assumed unless all replicas were in sync.
+  /// assumed unless it was in sync.
   boolean isBehind() {
     return leaderHighWatermark == Long.MAX_VALUE
-        ? !wereAllInSync
+        ? !wasInSync
         : log.logEndOffset() < leaderHighWatermark;
+  }
+
+  /// Notes that the replica is in the ISR as this role begins.
+  public void noteInSync() {
+    wasInSync = true;
+  }
+
+  /// The least that the next throttled fetch requests. It doubles while the lag does not shrink,
+  /// because the partition is busy or its batches are large.
+  int nextCatchUpBytes() {
+    if (leaderHighWatermark != Long.MAX_VALUE) {
+      long lag = leaderHighWatermark - log.logEndOffset();
+      if (lag >= lastLag) {
+        catchUpBytes = (int) Math.min(2L * catchUpBytes, Integer.MAX_VALUE);
+      }
+      lastLag = lag;
+    }
+    return catchUpBytes;
   }
 
   /// Whether the replica has stopped fetching for good, because its role has ended or its log

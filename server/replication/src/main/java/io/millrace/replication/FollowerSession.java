@@ -15,9 +15,11 @@ import java.util.function.ToIntFunction;
 /// request lists only changed partitions. Used by one task.
 final class FollowerSession {
   private final FetcherOptions options;
-  private final Map<PartitionKey, FollowedPartition.Position> told = new LinkedHashMap<>();
+  private final Map<PartitionKey, Told> told = new LinkedHashMap<>();
   private int id = FetchSession.NO_SESSION;
   private int epoch;
+
+  private record Told(FollowedPartition.Position position, int maxBytes) {}
 
   FollowerSession(FetcherOptions options) {
     this.options = options;
@@ -42,7 +44,7 @@ final class FollowerSession {
       told.clear();
     }
     Map<Uuid, List<FetchRequest.FetchPartition>> changed = new LinkedHashMap<>();
-    Map<PartitionKey, FollowedPartition.Position> gone = new LinkedHashMap<>(told);
+    Map<PartitionKey, Told> gone = new LinkedHashMap<>(told);
     for (FollowedPartition partition : partitions) {
       Optional<FollowedPartition.Position> position = partition.position();
       if (position.isEmpty()) {
@@ -50,10 +52,11 @@ final class FollowerSession {
       }
       PartitionKey key = key(partition);
       gone.remove(key);
-      if (!position.get().equals(told.put(key, position.get()))) {
+      Told now = new Told(position.get(), maxBytes.applyAsInt(partition));
+      if (!now.equals(told.put(key, now))) {
         changed
             .computeIfAbsent(key.topicId(), _ -> new ArrayList<>())
-            .add(entry(partition, position.get(), maxBytes.applyAsInt(partition)));
+            .add(entry(partition, now.position, now.maxBytes));
       }
     }
     told.keySet().removeAll(gone.keySet());
@@ -91,8 +94,7 @@ final class FollowerSession {
         .build();
   }
 
-  private static List<FetchRequest.ForgottenTopic> forgotten(
-      Map<PartitionKey, FollowedPartition.Position> gone) {
+  private static List<FetchRequest.ForgottenTopic> forgotten(Map<PartitionKey, Told> gone) {
     Map<Uuid, List<Integer>> byTopic = new LinkedHashMap<>();
     for (PartitionKey key : gone.keySet()) {
       byTopic.computeIfAbsent(key.topicId(), _ -> new ArrayList<>()).add(key.partition());

@@ -52,9 +52,6 @@ final class LeaderFetcher {
 
   private static final Duration THROTTLED_FLUSH_CHECK = Duration.ofMillis(5);
 
-  /// The least that a fetch requests for a throttled partition.
-  private static final int MIN_THROTTLED_BYTES = 32 << 10;
-
   private final int leader;
   private final Clock clock;
   private final LeaderConnections connections;
@@ -273,8 +270,8 @@ final class LeaderFetcher {
     if (throttle == null || turn.throttled == turn.partitions.size()) {
       return options.partitionMaxBytes();
     }
-    long share = throttle.bytesIn(fetchNanos) / Math.max(1, turn.throttled);
-    return (int) Math.min(Math.max(share, MIN_THROTTLED_BYTES), options.partitionMaxBytes());
+    long share = throttle.allowance(fetchNanos) / Math.max(1, turn.throttled);
+    return (int) Math.min(partition.nextCatchUpBytes() + share, options.partitionMaxBytes());
   }
 
   private void fetch(Turn turn) throws IOException, InterruptedException {

@@ -70,9 +70,8 @@ public final class LedPartition implements HostedPartition {
   private volatile int isrSize;
   private volatile boolean closed;
 
-  /// The next leadership of this broker, if [#renew] has ended this one.
-  @GuardedBy("lock")
-  private @Nullable LedPartition successor;
+  /// The next leadership of this broker, if [#renew] has ended this one. Set under the lock.
+  private volatile @Nullable LedPartition successor;
 
   private record CommitListener(long endOffset, Runnable listener) {}
 
@@ -167,13 +166,16 @@ public final class LedPartition implements HostedPartition {
     lock.lock();
     try {
       closed = true;
-      successor = new LedPartition(replica, next, context, minInsyncReplicas);
-      return successor;
+      LedPartition renewed = new LedPartition(replica, next, context, minInsyncReplicas);
+      successor = renewed;
+      commitListeners.removeIf(each -> renewed.tryNotifyAt(each.endOffset, each.listener));
+      return renewed;
     } finally {
       lock.unlock();
     }
   }
 
+  /// Waits for a [#renew] in progress.
   private @Nullable LedPartition successor() {
     lock.lock();
     try {
@@ -211,7 +213,8 @@ public final class LedPartition implements HostedPartition {
 
   /// Whether records are committed without any other replica, because no follower is in sync.
   public boolean commitsAlone() {
-    return isrSize == 1 && hasEnoughReplicas();
+    LedPartition next = successor;
+    return next != null ? next.commitsAlone() : isrSize == 1 && hasEnoughReplicas();
   }
 
   /// Whether this broker is certainly still the leader. Otherwise another broker may have been
@@ -338,6 +341,10 @@ public final class LedPartition implements HostedPartition {
   public boolean tryNotifyAt(long endOffset, Runnable listener) {
     lock.lock();
     try {
+      LedPartition next = successor;
+      if (next != null) {
+        return next.tryNotifyAt(endOffset, listener);
+      }
       return !isCommitted(endOffset)
           && commitListeners.add(new CommitListener(endOffset, listener));
     } finally {
@@ -572,7 +579,8 @@ public final class LedPartition implements HostedPartition {
 
   /// Whether everything below `endOffset` is committed. Then [#awaitCommitted] returns at once.
   public boolean isCommitted(long endOffset) {
-    return announced >= endOffset;
+    LedPartition next = successor;
+    return announced >= endOffset || (next != null && next.isCommitted(endOffset));
   }
 
   private void advance() {

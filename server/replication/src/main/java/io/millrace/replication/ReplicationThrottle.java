@@ -21,6 +21,8 @@ public final class ReplicationThrottle {
   /// else the rate would not be reached.
   private static final Duration BURST = Duration.ofSeconds(1);
 
+  private static final int BURST_PARTS = 64;
+
   /// After this time a throttled transfer rechecks, because the rate may have changed.
   private static final Duration LONGEST_HOLD = Duration.ofSeconds(1);
 
@@ -54,11 +56,15 @@ public final class ReplicationThrottle {
     }
   }
 
-  /// The bytes that the rate allows in this time.
-  long bytesIn(long nanos) {
+  /// The bytes that the rate allows in this time. If more than that is unused, a part of the
+  /// unused.
+  long allowance(long nanos) {
     lock.lock();
     try {
-      return (long) (bytesPerSecond * (nanos / 1e9));
+      long unused = Math.min(clock.nanos() - paidOffNanos, BURST.toNanos());
+      return (long)
+          Math.min(
+              bytesPerSecond * (Math.max(nanos, unused / BURST_PARTS) / 1e9), Integer.MAX_VALUE);
     } finally {
       lock.unlock();
     }

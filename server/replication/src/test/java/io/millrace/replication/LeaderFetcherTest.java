@@ -8,6 +8,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.storage.file.Durability;
+import io.millrace.storage.log.DeferredFlushes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,7 @@ final class LeaderFetcherTest {
           var throttles =
               new FollowerThrottles(new ReplicationThrottle(clock), new ReplicationThrottle(clock));
           var fetcher = new LeaderFetcher(1, clock, _ -> new LateLeader(), options, throttles);
-          throttles.balancing().limitTo(1 << 20);
+          throttles.balancing().limitTo(1);
           for (int i = 0; i < 2; i++) {
             var replica = new Replica(logs.log(i, Durability.FSYNC));
             replica.setBalancing(i == 1);
@@ -90,5 +91,24 @@ final class LeaderFetcherTest {
     assertThat(requests)
         .extracting(each -> each.topics().getFirst().partitions().size())
         .containsExactly(2, 1, 2);
+  }
+
+  @Test
+  void thePiecesGrowWhileTheLagDoesNotShrink() {
+    logs.run(
+        () -> {
+          var partition =
+              new FollowedPartition(
+                  new Replica(logs.log(0, Durability.FSYNC)), PartitionRegistration.alone(1, 4));
+          List<Integer> kilobytes = new ArrayList<>();
+          for (long leaderEnd : List.of(100, 100, 120, 90)) {
+            var _ =
+                partition.take(
+                    FetchResponse.PartitionData.builder().highWatermark(leaderEnd).build(),
+                    new DeferredFlushes());
+            kilobytes.add(partition.nextCatchUpBytes() >> 10);
+          }
+          assertThat(kilobytes).containsExactly(32, 64, 128, 128);
+        });
   }
 }

@@ -6,6 +6,10 @@ import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.file.Durability;
+import io.millrace.storage.log.DeferredFlushes;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.VerificationGuard;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -245,15 +249,35 @@ final class LedPartitionTest {
           assertThat(first.isRenewedBy(PartitionRegistration.alone(0, 6))).isFalse();
           assertThat(first.isRenewedBy(PartitionRegistration.alone(0, 5))).isTrue();
 
+          assertThat(first.tryNotifyAt(2, () -> journal.add("committed: " + first.isCommitted(2))))
+              .isTrue();
           LedPartition second = first.renew(PartitionRegistration.alone(0, 5), 1);
           first.close();
           first.append(logs.batch(1, 100));
 
           assertThat(first.awaitAcknowledged(2, Deadline.NEVER)).isEqualTo(ErrorCode.NONE);
+          assertThat(journal).containsExactly("committed: true");
           assertThat(second.log().epochAt(1)).isEqualTo(5);
           second.close();
           assertThat(first.awaitAcknowledged(3, Deadline.NEVER))
               .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        });
+  }
+
+  @Test
+  void aRecordThatAChangeOfTheDurabilityCommitsHasLeftTheProcess() {
+    logs.run(
+        () -> {
+          PartitionLog log = fsynced().log();
+          fsynced().append(logs.batch(1, 100));
+          fsynced().awaitCommitted(1, Deadline.NEVER);
+          fsynced().append(logs.batch(1, 100), VerificationGuard.NONE, new DeferredFlushes());
+          Path file = log.view().segments().active().file().path();
+          assertThat(logs.host.disk().size(file)).isLessThan(log.sizeInBytes());
+
+          log.updateConfig(SimulatedLogs.config(Durability.REPLICATED));
+
+          assertThat(logs.host.disk().size(file)).isEqualTo(log.sizeInBytes());
         });
   }
 }

@@ -102,6 +102,9 @@ public final class ReplicaRoles {
     }
     end(name);
     FollowedPartition partition = new FollowedPartition(replica, registration);
+    if (registration.isr().contains(brokerId())) {
+      partition.noteInSync();
+    }
     partitions.add(partition);
     fetchers.follow(partition);
   }
