@@ -218,7 +218,11 @@ public final class BrokerServer {
       part.start();
     }
     ConnectionAddresses addresses = new ConnectionAddresses(config);
-    connections.serveClients(parts, handler -> gate.apply(health.over(addresses.over(handler))));
+    if (services != null) {
+      services.noteStarted(parts);
+    }
+    connections.serveClients(
+        parts, hooks, handler -> gate.apply(health.over(addresses.over(handler))));
     List<MetricSource> metrics = new ArrayList<>();
     parts.forEach(part -> metrics.addAll(part.metrics()));
     WebPasswords passwords = new WebPasswords(host, metadata, connections::verifyPassword);

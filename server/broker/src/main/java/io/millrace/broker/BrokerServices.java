@@ -5,6 +5,7 @@ import io.millrace.broker.api.LocalController;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.transactions.Transactions;
 import io.millrace.cluster.Node;
+import io.millrace.cluster.Part;
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.cluster.peer.PeerConnections;
 import io.millrace.cluster.producer.ClusterProducer;
@@ -15,7 +16,9 @@ import io.millrace.listeners.access.Authorizer;
 import io.millrace.listeners.metrics.Observer;
 import io.millrace.replication.Partitions;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Everything that the core of a broker offers to a [Feature]. The services work once the feature's
 /// parts have started.
@@ -25,6 +28,9 @@ public final class BrokerServices {
   private final ConnectionsPart connections;
   private final CoordinatorsPart coordinators;
   private final ReplicasPart replicas;
+
+  /// Null until all parts have started.
+  private volatile @Nullable PeerConnections brokers;
 
   BrokerServices(
       BrokerBase base,
@@ -87,6 +93,20 @@ public final class BrokerServices {
   /// The shared connections to other brokers.
   public PeerConnections peers() {
     return base.peers();
+  }
+
+  /// Like [#peers], for all APIs of this broker too. Throws until all parts have started.
+  public PeerConnections brokers() throws IOException {
+    PeerConnections all = brokers;
+    if (all == null) {
+      throw new IOException("broker " + node().id() + " is still starting");
+    }
+    return all;
+  }
+
+  void noteStarted(List<Part> parts) {
+    brokers =
+        node().withSelf(parts.stream().flatMap(part -> part.routes().stream()).toList(), peers());
   }
 
   /// Opens connections to other brokers that nothing else uses. A quota throttles a whole

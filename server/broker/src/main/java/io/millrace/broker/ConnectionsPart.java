@@ -195,12 +195,13 @@ final class ConnectionsPart implements Part {
   }
 
   /// Starts accepting connections from clients and other brokers.
-  void serveClients(List<Part> parts, UnaryOperator<ApiHandler<?>> gate) {
+  void serveClients(List<Part> parts, Hooks hooks, UnaryOperator<ApiHandler<?>> gate) {
     // A broker has caught up by now.
     followStores(controller.metadata().committed(), node.config().node().isBroker());
     List<Route<?>> routes = new ArrayList<>(AccessRoutes.authentication(node.host().clock()));
     for (Part part : parts) {
-      part.routes().forEach(route -> routes.add(route.decorate(observer::over)));
+      part.routes()
+          .forEach(route -> routes.add(route.decorate(hooks::intercept).decorate(observer::over)));
     }
     Metering metering =
         new Metering(quotas, controller.metadata(), node.host().clock(), node.config().topics());

@@ -9,6 +9,7 @@ import io.millrace.coordinator.Coordinator;
 import io.millrace.listeners.access.Denial;
 import io.millrace.listeners.metrics.DetailedSource;
 import io.millrace.listeners.pages.UserPage;
+import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.BatchCheck;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /// The places at which the core of a broker calls its features. A [Feature] adds to them while its
 /// parts are created. They do not change once the first part has started.
@@ -28,6 +30,7 @@ public final class Hooks {
   private final List<TransactionEndHook> transactionEnds = new ArrayList<>();
   private final List<Consumer<Denial>> denials = new ArrayList<>();
   private final List<DetailedSource> lags = new ArrayList<>();
+  private final List<UnaryOperator<ApiHandler<?>>> interceptors = new ArrayList<>();
   private final Map<String, UserPage> pages = new TreeMap<>();
 
   /// The checks of produced batches.
@@ -69,6 +72,20 @@ public final class Hooks {
   /// The sources of the groups' lag, for the history.
   public List<DetailedSource> lags() {
     return lags;
+  }
+
+  /// The wrappers of the handlers that clients reach. They see a request after its guard and its
+  /// quota. Each returns the handlers of other APIs unchanged.
+  public List<UnaryOperator<ApiHandler<?>>> interceptors() {
+    return interceptors;
+  }
+
+  ApiHandler<?> intercept(ApiHandler<?> handler) {
+    ApiHandler<?> wrapped = handler;
+    for (UnaryOperator<ApiHandler<?>> each : interceptors) {
+      wrapped = each.apply(wrapped);
+    }
+    return wrapped;
   }
 
   /// The HTTP pages, by the segments of [Feature#httpPaths].

@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.TopicPartition;
@@ -104,6 +105,10 @@ public record ClusterImage(
 
   public Acls accessRules() {
     return clients.accessRules();
+  }
+
+  public Mirrors mirrors() {
+    return topics.mirrors();
   }
 
   public Quotas quotas() {

@@ -14,6 +14,9 @@ public record Features(PSortedMap<String, Short> levels) {
   /// Set in clusters that began with a balancer, where it is on by default.
   public static final String BALANCER = "millrace.balancer";
 
+  /// The range of producer ids. A cluster that mirrors another takes a different one.
+  public static final String PRODUCER_ID_RANGE = "millrace.producer.id.range";
+
   static final Features NONE = new Features(TreePMap.empty());
 
   /// The level of a feature, 0 if it is not used.

@@ -15,6 +15,9 @@ import io.millrace.metadata.record.EndTransactionRecord;
 import io.millrace.metadata.record.FeatureLevelRecord;
 import io.millrace.metadata.record.FenceBrokerRecord;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.MirrorProgressRecord;
+import io.millrace.metadata.record.MirrorRecord;
+import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.metadata.record.NoOpRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionChangeRecord;
@@ -171,6 +174,11 @@ public record ImageDelta(
         case ArchiveRecord state -> archive = archive.apply(state);
         case ArchiveWriterRecord writer -> archive = archive.apply(writer);
         case PartitionArchiveRecord partition -> archive = archive.apply(partition);
+        case MirrorRecord mirror -> topics = topics.withMirrors(topics.mirrors().apply(mirror));
+        case MirrorProgressRecord progress ->
+            topics = topics.withMirrors(topics.mirrors().apply(progress));
+        case MirroredTopicRecord topic ->
+            topics = topics.withMirrors(topics.mirrors().apply(topic));
         case NoOpRecord other -> topics = topics.apply(other);
         case AbortTransactionRecord _,
             BeginTransactionRecord _,

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.ClearElrRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.NoOpRecord;
@@ -27,19 +28,22 @@ import org.pcollections.TreePMap;
 ///   ([TopicNames#inMetrics])
 /// @param replicaCounts the number of replicas on each broker that has any
 /// @param trash the deleted topics that can be undeleted
+/// @param mirrors the topics that come from other clusters
 public record Topics(
     PSortedMap<String, Topic> byName,
     HashPMap<Uuid, String> namesById,
     HashPMap<String, String> namesInMetrics,
     PSortedMap<Integer, Integer> replicaCounts,
-    Trash trash) {
+    Trash trash,
+    Mirrors mirrors) {
   static final Topics NONE =
       new Topics(
           TreePMap.empty(),
           HashTreePMap.empty(),
           HashTreePMap.empty(),
           TreePMap.empty(),
-          Trash.EMPTY);
+          Trash.EMPTY,
+          Mirrors.NONE);
 
   /// All topics, ordered by name.
   public Collection<Topic> all() {
@@ -90,7 +94,8 @@ public record Topics(
                 ? namesInMetrics.plus(TopicNames.inMetrics(name), name)
                 : namesInMetrics,
             replicaCounts,
-            trash.apply(record))
+            trash.apply(record),
+            mirrors)
         .with(Topic.empty(record.name(), record.topicId()), changed);
   }
 
@@ -117,15 +122,27 @@ public record Topics(
       counts = counted(counts, partition.replicas(), -1);
     }
     return new Topics(
-        byName.minus(topic.name()),
-        namesById.minus(topic.id()),
-        namesInMetrics.minus(TopicNames.inMetrics(topic.name())),
-        counts,
-        trash.apply(remove, topic, settings));
+            byName.minus(topic.name()),
+            namesById.minus(topic.id()),
+            namesInMetrics.minus(TopicNames.inMetrics(topic.name())),
+            counts,
+            trash.apply(remove, topic, settings),
+            mirrors)
+        .withoutGoneMirrors();
   }
 
   Topics apply(NoOpRecord record) {
-    return new Topics(byName, namesById, namesInMetrics, replicaCounts, trash.apply(record));
+    return new Topics(
+            byName, namesById, namesInMetrics, replicaCounts, trash.apply(record), mirrors)
+        .withoutGoneMirrors();
+  }
+
+  Topics withMirrors(Mirrors other) {
+    return new Topics(byName, namesById, namesInMetrics, replicaCounts, trash, other);
+  }
+
+  private Topics withoutGoneMirrors() {
+    return withMirrors(mirrors.keeping(this::isKept));
   }
 
   /// Empties the trash if a node has registered that does not know it. That node deletes logs, and
@@ -133,7 +150,8 @@ public record Topics(
   Topics supportedBy(Nodes nodes) {
     return trash.isEmpty() || nodes.firstWithout(Trash.FEATURE, -1).isEmpty()
         ? this
-        : new Topics(byName, namesById, namesInMetrics, replicaCounts, Trash.EMPTY);
+        : new Topics(byName, namesById, namesInMetrics, replicaCounts, Trash.EMPTY, mirrors)
+            .withoutGoneMirrors();
   }
 
   /// Clears the eligible leader replicas of one topic or, if the record has no name, of all topics.
@@ -151,7 +169,7 @@ public record Topics(
   private Topics with(Topic topic, Set<String> changed) {
     changed.add(topic.name());
     return new Topics(
-        byName.plus(topic.name(), topic), namesById, namesInMetrics, replicaCounts, trash);
+        byName.plus(topic.name(), topic), namesById, namesInMetrics, replicaCounts, trash, mirrors);
   }
 
   private Topics with(Topic topic, int index, Partition partition, Set<String> changed) {
@@ -161,7 +179,7 @@ public record Topics(
         old.equals(partition.replicas())
             ? replicaCounts
             : counted(counted(replicaCounts, old, -1), partition.replicas(), 1);
-    return new Topics(byName, namesById, namesInMetrics, counts, trash)
+    return new Topics(byName, namesById, namesInMetrics, counts, trash, mirrors)
         .with(topic.with(index, partition), changed);
   }
 
@@ -184,6 +202,7 @@ public record Topics(
           .partitions()
           .forEach((index, partition) -> records.add(partition.toRecord(topic.id(), index)));
     }
+    records.addAll(mirrors.toRecords());
     return records;
   }
 }

@@ -6,19 +6,27 @@ package io.millrace.replication;
 /// @param brokerEpoch the epoch of that broker's registration (KIP-903), -1 if unknown
 /// @param mayReadFollowers whether a follower may serve the fetch (KIP-392)
 /// @param rack the rack of the consumer, empty if unknown
-public record FetchReader(int replicaId, long brokerEpoch, boolean mayReadFollowers, String rack) {
+public record FetchReader(
+    int replicaId,
+    long brokerEpoch,
+    boolean mayReadFollowers,
+    String rack,
+    boolean readsEmptyBatches) {
   static final int CONSUMER_ID = -1;
 
   /// A consumer that reads from leaders only.
-  public static final FetchReader CONSUMER = new FetchReader(CONSUMER_ID, -1, false, "");
+  public static final FetchReader CONSUMER = new FetchReader(CONSUMER_ID, -1, false, "", false);
+
+  /// The mirror of another cluster. It needs the producers' state, which empty batches keep.
+  public static final FetchReader MIRROR = new FetchReader(CONSUMER_ID, -1, false, "", true);
 
   /// A consumer that may be redirected to other replicas.
   public static FetchReader consumerIn(String rack) {
-    return new FetchReader(CONSUMER_ID, -1, true, rack);
+    return new FetchReader(CONSUMER_ID, -1, true, rack, false);
   }
 
   public static FetchReader replica(int brokerId, long brokerEpoch) {
-    return new FetchReader(brokerId, brokerEpoch, false, "");
+    return new FetchReader(brokerId, brokerEpoch, false, "", true);
   }
 
   public boolean isReplica() {

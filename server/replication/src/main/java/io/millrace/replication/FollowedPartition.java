@@ -419,11 +419,13 @@ public final class FollowedPartition implements HostedPartition {
     // A log with later epochs than its leader has a damaged header. The leader has all the other
     // records.
     boolean isDamaged = log.latestEpoch() > leaderEpoch && endOffset >= replica.highWatermark();
-    if (target < replica.highWatermark() && !isBeforeElection && !isDamaged) {
+    if (target < replica.highWatermark() && !isBeforeElection && !isDamaged && !isMirrored()) {
       return refuse(target);
     }
+    // The source of a mirror still has the uncommitted records.
+    long keptBelow = isMirrored() ? replica.highWatermark() : log.logEndOffset();
     Optional<Path> kept =
-        target < log.logEndOffset() && !isBeforeElection ? log.keepAside(target) : Optional.empty();
+        target < keptBelow && !isBeforeElection ? log.keepAside(target) : Optional.empty();
     if (kept.isPresent()) {
       LOG.warn(
           "{} has offsets {} to {}, which its new leader, broker {}, lacks. They are truncated, and"

@@ -6,6 +6,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
 import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EpochEndOffset;
 import java.io.IOException;
 import java.util.List;
 
@@ -31,6 +32,19 @@ public sealed interface HostedPartition permits LedPartition, FollowedPartition 
 
   default PartitionLog log() {
     return replica().log();
+  }
+
+  /// Whether another cluster assigns the offsets and leader epochs of the records.
+  default boolean isMirrored() {
+    return replica().isMirrored();
+  }
+
+  /// Where a leader epoch ends, for a consumer. The consumer of a mirrored partition may have read
+  /// further at the source, so the last epoch has no known end.
+  default EpochEndOffset endOfEpoch(int epoch) {
+    return isMirrored() && epoch >= Math.max(0, log().latestEpoch())
+        ? new EpochEndOffset(epoch, Long.MAX_VALUE)
+        : log().endOffsetForEpoch(epoch);
   }
 
   default TopicPartition name() {

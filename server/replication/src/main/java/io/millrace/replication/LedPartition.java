@@ -44,6 +44,7 @@ public final class LedPartition implements HostedPartition {
   private final Replica replica;
   private final PartitionLog log;
   private final int leaderEpoch;
+  private final boolean isMirrored;
   private final LeaderContext context;
   private final Clock clock;
 
@@ -111,7 +112,11 @@ public final class LedPartition implements HostedPartition {
     this.inSync = new InSyncReplicas(log.topicId(), log.partition(), registration, context);
     this.replicaCount = registration.replicas().size();
     this.isrSize = registration.isr().size();
-    this.epochStart = log.beginLeading(leaderEpoch, replica.isTakenOver(registration));
+    this.isMirrored = replica.isMirrored();
+    this.epochStart =
+        isMirrored
+            ? log.beginMirroring(leaderEpoch)
+            : log.beginLeading(leaderEpoch, replica.isTakenOver(registration));
     this.announced = replica.highWatermark();
     replica.onFlush(this::advance);
     advance();
@@ -130,6 +135,11 @@ public final class LedPartition implements HostedPartition {
   @Override
   public int leaderEpoch() {
     return leaderEpoch;
+  }
+
+  @Override
+  public boolean isMirrored() {
+    return isMirrored;
   }
 
   /// Applies a change of the replicas or the ISR within this leader epoch.
@@ -273,6 +283,13 @@ public final class LedPartition implements HostedPartition {
       }
       return next.append(batches, guard, flushes);
     }
+  }
+
+  /// Appends batches from the source of a mirror, with their offsets and leader epochs.
+  public AppendResult appendMirrored(ByteBuffer batches, DeferredFlushes flushes)
+      throws IOException {
+    return appended(
+        log.append(batches, leaderEpoch, AppendOrigin.MIRROR, VerificationGuard.NONE, flushes));
   }
 
   /// Appends batches of a coordinator on this node, which has verified its transactions itself.
@@ -500,6 +517,16 @@ public final class LedPartition implements HostedPartition {
     lock.lock();
     try {
       return inSync.lowWatermark(log.logStartOffset());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Whether all in-sync replicas have fetched in this epoch, so that their logs do not diverge.
+  public boolean isAgreed() {
+    lock.lock();
+    try {
+      return inSync.commonEnd(0, log.logEndOffset()) != FollowerProgress.UNKNOWN;
     } finally {
       lock.unlock();
     }

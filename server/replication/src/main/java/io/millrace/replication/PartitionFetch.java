@@ -157,8 +157,12 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
   private boolean isOutOfRange(HostedPartition current) {
     long offset = position.fetchOffset();
     PartitionLog log = current.log();
-    return offset < (session.reader().isReplica() ? log.logStartOffset() : log.firstOffset())
-        || offset > log.logEndOffset();
+    if (session.reader().isReplica()) {
+      return offset < log.logStartOffset() || offset > log.logEndOffset();
+    }
+    // A consumer that has read further at another cluster waits for the next record.
+    return offset < log.firstOffset()
+        || (offset > log.logEndOffset() && !current.isMirrored() && !log.isReservedUpTo(offset));
   }
 
   private FetchedPartition outOfRange(HostedPartition current) {
@@ -217,9 +221,10 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     Optional<EpochEndOffset> divergence = divergence(led);
     if (divergence.isPresent() && divergence.get().endOffset() < 0 && led.isSurelyLed()) {
       // No leader has had this epoch yet. The replica has it from a damaged batch header, where no
-      // checksum covers it.
+      // checksum covers it, or from the source of a mirror.
       divergence =
-          Optional.of(new EpochEndOffset(led.log().latestEpoch(), led.log().logEndOffset()));
+          Optional.of(
+              new EpochEndOffset(Math.max(0, led.log().latestEpoch()), led.log().logEndOffset()));
     }
     if (divergence.isEmpty()) {
       if (isOutOfRange(led)) {
@@ -382,7 +387,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     long offset = position.fetchOffset();
     readFrom = offset;
     int most = Math.max(0, maxBytes);
-    return session.reader().isReplica()
+    return session.reader().readsEmptyBatches()
         ? current
             .log()
             .read(offset, most, end, atLeastOneBatch)
@@ -411,7 +416,10 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     if (position.lastFetchedEpoch() < 0) {
       return Optional.empty();
     }
-    EpochEndOffset end = current.log().endOffsetForEpoch(position.lastFetchedEpoch());
+    EpochEndOffset end =
+        session.reader().isReplica()
+            ? current.log().endOffsetForEpoch(position.lastFetchedEpoch())
+            : current.endOfEpoch(position.lastFetchedEpoch());
     boolean diverges =
         end.leaderEpoch() < position.lastFetchedEpoch() || end.endOffset() < position.fetchOffset();
     return diverges ? Optional.of(end) : Optional.empty();

@@ -20,6 +20,7 @@ public final class Replica {
   private volatile boolean isBalancing;
 
   private volatile boolean hasFollowed;
+  private volatile boolean isMirrored;
 
   /// The roles in which the [ReplicationThrottle] of this broker applies to the partition (KIP-73).
   public record Throttled(boolean asLeader, boolean asFollower) {
@@ -62,6 +63,15 @@ public final class Replica {
 
   boolean isBalancing() {
     return isBalancing;
+  }
+
+  /// Sets whether another cluster assigns the offsets. That changes only with the leader epoch.
+  public void setMirrored(boolean isMirrored) {
+    this.isMirrored = isMirrored;
+  }
+
+  boolean isMirrored() {
+    return isMirrored;
   }
 
   public Throttled throttled() {

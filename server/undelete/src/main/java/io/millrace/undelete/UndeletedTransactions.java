@@ -51,7 +51,7 @@ public final class UndeletedTransactions implements PartitionListener {
   public List<ActiveProducer> finish(LedPartition partition) {
     Trash trash = metadata.committed().topics().trash();
     PartitionLog log = partition.log();
-    if (trash.isEmpty() || log.firstUnstableOffset() == Long.MAX_VALUE) {
+    if (trash.isEmpty() || partition.isMirrored() || log.firstUnstableOffset() == Long.MAX_VALUE) {
       return List.of();
     }
     List<Deletion> deletions = trash.deletionsOf(log.topicId());

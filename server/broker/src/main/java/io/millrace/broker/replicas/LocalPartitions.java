@@ -287,6 +287,7 @@ public final class LocalPartitions implements ImageListener {
         return;
       }
       Replica replica = host(name, topic.id(), home.get(), config);
+      replica.setMirrored(image.mirrors().isMirrored(topic.id()));
       replica.setBalancing(
           placement.placement().isThrottled() && placement.adding().contains(brokerId));
       if (isBack) {

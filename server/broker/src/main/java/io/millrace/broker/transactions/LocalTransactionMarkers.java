@@ -81,6 +81,14 @@ public final class LocalTransactionMarkers implements TransactionMarkers {
       ErrorCode why = partitions.whyMissing(key);
       return () -> why;
     }
+    if (found.get().isMirrored()) {
+      LOG.info(
+          "No marker of producer {} is written to {}, which is mirrored",
+          marker.producerId(),
+          name);
+      // It takes no records of this cluster's transactions. An error would be retried forever.
+      return () -> ErrorCode.NONE;
+    }
     return isOfGroups
         ? writeOffsets(found.get(), marker, transactionVersion)
         : append(found.get(), marker, transactionVersion);

@@ -63,7 +63,7 @@ public final class LostMarkers {
 
   /// Aborts these open transactions of a partition if they do not end in time.
   public void watch(LedPartition partition, List<ActiveProducer> open) {
-    if (open.isEmpty()) {
+    if (open.isEmpty() || partition.isMirrored()) {
       return;
     }
     lock.lock();

@@ -103,6 +103,11 @@ public final class Transactions {
     return coordinator;
   }
 
+  /// The time that a transaction which is decided now gets.
+  public long nowMs() {
+    return decisions.wallMs();
+  }
+
   /// See [DecisionClock#settle].
   public OptionalLong settledMs() throws InterruptedException {
     return decisions.settle(coordinator);

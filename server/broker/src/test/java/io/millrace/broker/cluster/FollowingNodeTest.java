@@ -66,6 +66,7 @@ import io.millrace.protocol.message.FollowMetadataResponse;
 import io.millrace.protocol.message.PurgeTopicRequest;
 import io.millrace.protocol.message.RemoveRaftVoterRequest;
 import io.millrace.protocol.message.WriteDelegationTokenRequest;
+import io.millrace.protocol.message.WriteMirrorRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -582,6 +583,7 @@ final class FollowingNodeTest {
       case ALTER_BALANCE -> AlterBalanceRequest.builder().action((byte) 2).topic("t").build();
       case CHECK_STOP -> CheckStopRequest.builder().nodeId(1).build();
       case PURGE_TOPIC -> PurgeTopicRequest.builder().name("t").build();
+      case WRITE_MIRROR -> WriteMirrorRequest.builder().build();
       case ALTER_TRASH -> AlterTrashRequest.builder().action((byte) 2).build();
       default -> {
         ApiMessage sample = ControllerSamples.request(api, api.highestStableVersion(), "t");

@@ -32,6 +32,7 @@ import io.millrace.protocol.message.UnregisterBrokerResponse;
 import io.millrace.protocol.message.UnregisterControllerResponse;
 import io.millrace.protocol.message.UpdateFeaturesResponse;
 import io.millrace.protocol.message.WriteDelegationTokenResponse;
+import io.millrace.protocol.message.WriteMirrorResponse;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
@@ -67,6 +68,7 @@ public final class ControllerResponses {
       case AlterBalanceResponse one -> is(one.errorCode());
       case CheckStopResponse one -> is(one.errorCode());
       case PurgeTopicResponse one -> is(one.errorCode());
+      case WriteMirrorResponse one -> is(one.errorCode());
       case AlterTrashResponse one -> is(one.errorCode());
       case UpdateFeaturesResponse one -> is(one.errorCode());
       case UnregisterBrokerResponse one -> is(one.errorCode());

@@ -24,6 +24,9 @@ import io.millrace.metadata.record.EndTransactionRecord;
 import io.millrace.metadata.record.FeatureLevelRecord;
 import io.millrace.metadata.record.FenceBrokerRecord;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.MirrorProgressRecord;
+import io.millrace.metadata.record.MirrorRecord;
+import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.metadata.record.NoOpRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionChangeRecord;
@@ -165,6 +168,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
           NoOpRecord _ -> {}
       // Kafka has no such records.
       case ArchiveRecord _, ArchiveWriterRecord _, PartitionArchiveRecord _ -> {}
+      case MirrorRecord _, MirrorProgressRecord _, MirroredTopicRecord _ -> {}
       case BeginTransactionRecord _, AbortTransactionRecord _, EndTransactionRecord _ ->
           throw new IllegalStateException("a transaction within another: " + record);
     }

@@ -7,12 +7,14 @@ import io.millrace.registry.state.IdFloor;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.StoreRecord;
 import io.millrace.storage.file.OffsetRange;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /// Makes the registry skip the IDs that were given after the time of a restored backup. A restore
 /// writes only metadata, so the first change after it stores the new [IdFloor]. The same goes for
-/// the IDs of records that the topic has lost.
+/// the IDs of records that the topic has lost, by damage or by a failover.
 final class RestoredIds {
   /// A restored log skips about this many offsets for each cluster that it has continued in.
   private static final double SKIPPED_OFFSETS = 1e9;
@@ -21,7 +23,14 @@ final class RestoredIds {
 
   /// Returns the record that has to precede a change; empty if the state has the floor it needs.
   static Optional<StoreRecord> floorFor(
-      RegistryState state, ClusterImage image, Topic topic, List<OffsetRange> lost) {
+      RegistryState state, ClusterImage image, Topic topic, List<OffsetRange> damaged) {
+    List<OffsetRange> lost = new ArrayList<>(damaged);
+    image
+        .mirrors()
+        .partition(topic.id(), RegistryTopic.PARTITION)
+        .filter(cut -> cut.nextOffset() >= 0)
+        .ifPresent(cut -> lost.add(new OffsetRange(cut.lostFrom(), cut.nextOffset())));
+    lost.sort(Comparator.comparingLong(OffsetRange::to));
     PartitionArchive.Restored restored =
         image.archive().of(topic.id(), RegistryTopic.PARTITION).restored();
     int sources = image.archive().state().sources().size();
@@ -34,8 +43,10 @@ final class RestoredIds {
       return Optional.of(StoreRecord.floor(IdFloor.after(state, restored.nextOffset(), clusters)));
     }
     if (!lost.isEmpty() && lost.getLast().to() > state.floor().lostBelow()) {
+      OffsetRange last = lost.getLast();
+      int clusters = (int) ((last.to() - last.from()) / SKIPPED_OFFSETS);
       return Optional.of(
-          StoreRecord.floor(IdFloor.afterLoss(state, lost.getLast().to(), lost.size() + sources)));
+          StoreRecord.floor(IdFloor.afterLoss(state, last.to(), lost.size() + sources + clusters)));
     }
     // The first schema may have been registered after the restored time.
     boolean isNew = state.ids().isEmpty() && state.floor().equals(IdFloor.NONE);

@@ -78,6 +78,11 @@ final class SchemaWriter {
           floor.isPresent() ? floor.get().applyTo(position.state()) : position.state();
       Outcome outcome = decision.apply(state);
       if (!outcome.records().isEmpty()) {
+        if (partition.isMirrored()) {
+          throw RegistryError.NOT_PERMITTED.because(
+              "The topic %s is mirrored. Change schemas at its source, or promote it."
+                  .formatted(topic.name()));
+        }
         checkRoom(state, outcome.records());
         List<StoreRecord> records =
             Stream.concat(floor.stream(), outcome.records().stream()).toList();

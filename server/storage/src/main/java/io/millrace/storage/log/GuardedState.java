@@ -112,6 +112,7 @@ public final class GuardedState {
             case CLIENT -> LogAppends.ofClient(state, batch, leaderEpoch, guard, nowMs);
             case COORDINATOR -> LogAppends.ofCoordinator(state, batch, leaderEpoch, guard, nowMs);
             case REPLICATION -> LogAppends.ofLeader(state, batch, nowMs);
+            case MIRROR -> LogAppends.ofSource(state, batch, leaderEpoch, nowMs);
           };
       if (!isFlushDeferred) {
         state.startFlush();

@@ -75,6 +75,14 @@ final class LogAppends {
     return write(state, batches, offset, -1, nowMs);
   }
 
+  /// Appends batches from the source of a mirror.
+  static AppendResult ofSource(LogState state, BatchCursor batch, int leaderEpoch, long nowMs)
+      throws IOException {
+    state.leadership().checkEpoch(leaderEpoch);
+    state.reserve().admit(DiskReserve.Use.PRODUCED);
+    return ofLeader(state, batch, nowMs);
+  }
+
   /// Appends batches from a leader, which already have offsets.
   static AppendResult ofLeader(LogState state, BatchCursor batch, long nowMs) throws IOException {
     ByteBuffer batches = batch.buffer();

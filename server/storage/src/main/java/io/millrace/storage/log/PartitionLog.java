@@ -293,6 +293,22 @@ public final class PartitionLog {
         });
   }
 
+  /// Like [#beginLeading], for a log that takes only the batches of another cluster. They keep
+  /// their leader epochs, which are lower, so `leaderEpoch` does not enter the log.
+  public long beginMirroring(int leaderEpoch) throws IOException {
+    return guarded.write(
+        state -> {
+          state.leadership().beginMirrored(leaderEpoch);
+          state.forgetEpochsFrom(state.endOffset());
+          return state.endOffset();
+        });
+  }
+
+  /// See [LogLeadership#noteTakenFromSource].
+  public void noteTakenFromSource(long lostFrom) {
+    guarded.change(state -> state.leadership().noteTakenFromSource(lostFrom));
+  }
+
   /// Tells a leader that its topic has had another name before `leaderEpoch`.
   public void noteRenamed(int leaderEpoch) {
     long offset = Math.max(1, endOffsetForEpoch(leaderEpoch - 1).endOffset());
@@ -305,6 +321,12 @@ public final class PartitionLog {
   public void reserveOffsets(long from, long to) {
     guarded.change(state -> state.reserveOffsets(from, to));
     reserved = new OffsetRange(from, to);
+  }
+
+  /// Whether the next record gets `offset` or a later one, because of [#reserveOffsets].
+  public boolean isReservedUpTo(long offset) {
+    OffsetRange range = reserved;
+    return range != null && offset <= range.to();
   }
 
   /// How many offsets of a range were reserved, and so have no records.

@@ -9,5 +9,9 @@ public enum AppendOrigin {
   COORDINATOR,
   /// A leader, whose batches this node has fetched as a follower. They already have offsets and
   /// leader epochs. The offsets have to follow the log end offset.
-  REPLICATION
+  REPLICATION,
+
+  /// Another cluster, whose batches this node has fetched as the leader of a mirrored partition. As
+  /// [#REPLICATION], but only during that leadership.
+  MIRROR
 }

@@ -33,6 +33,12 @@ public final class LogLeadership {
   /// The offset at which the topic got its present name; 0 if it has had no other.
   private long renamedAt;
 
+  /// Whether another cluster assigns the offsets.
+  private boolean isMirrored;
+
+  /// The offset at which a failover has cut off acknowledged batches; -1 if none has.
+  private long cutAt = -1;
+
   /// The time by which clients have retried all batches that the previous leader left
   /// unacknowledged; null if there was no previous leader.
   private @Nullable Deadline settledAt;
@@ -46,8 +52,28 @@ public final class LogLeadership {
 
   public void begin(int leaderEpoch, boolean isTakenOver) {
     firstEpoch = leaderEpoch;
+    isMirrored = false;
     settledAt = isTakenOver ? clock.deadlineIn(RETRY_WINDOW) : null;
     heldBack.clear();
+  }
+
+  public void beginMirrored(int leaderEpoch) {
+    begin(leaderEpoch, false);
+    isMirrored = true;
+  }
+
+  /// Notes that another cluster has led the partition, and that its batches from `lostFrom` on are
+  /// missing; -1 if none are.
+  public void noteTakenFromSource(long lostFrom) {
+    settledAt = clock.deadlineIn(RETRY_WINDOW);
+    cutAt = lostFrom;
+  }
+
+  /// Whether a batch may follow batches of its producer that a failover has cut off.
+  boolean mayFollowCut(ProducerState state, BatchCursor batch) {
+    return state.lastOffset() < cutAt
+        && !batch.isTransactional()
+        && (batch.producerEpoch() > state.epoch() || batch.baseSequence() > state.lastSequence());
   }
 
   public void noteRenamed(long offset) {
@@ -76,6 +102,11 @@ public final class LogLeadership {
       heldBack.clear();
       return false;
     }
+    return tryHoldBackOnce(batch);
+  }
+
+  /// Like [#tryHoldBack], at any time.
+  boolean tryHoldBackOnce(BatchCursor batch) {
     FirstBatch first =
         new FirstBatch(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
     if (heldBack.remove(first)) {
@@ -88,7 +119,17 @@ public final class LogLeadership {
     return true;
   }
 
+  /// Throws unless the leader of this epoch may assign offsets.
   public void check(int leaderEpoch) {
+    checkEpoch(leaderEpoch);
+    if (isMirrored) {
+      throw new InvalidBatchException(
+          ErrorCode.POLICY_VIOLATION,
+          partition + " is mirrored: write to its source, or promote it");
+    }
+  }
+
+  public void checkEpoch(int leaderEpoch) {
     if (leaderEpoch < firstEpoch) {
       throw new InvalidBatchException(
           ErrorCode.NOT_LEADER_OR_FOLLOWER,

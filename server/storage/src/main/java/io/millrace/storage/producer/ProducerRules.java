@@ -68,6 +68,9 @@ public final class ProducerRules {
       return NEW;
     }
     if (!state.isNext(epoch, batch.baseSequence())) {
+      if (leadership.mayFollowCut(state, batch)) {
+        return afterCut(batch, leadership);
+      }
       throw new InvalidBatchException(
           ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
           "producer "
@@ -80,6 +83,16 @@ public final class ProducerRules {
               + state.lastSequence()
               + " of epoch "
               + state.epoch());
+    }
+    return NEW;
+  }
+
+  private static int afterCut(BatchCursor batch, LogLeadership leadership) {
+    if (leadership.tryHoldBackOnce(batch)) {
+      throw new InvalidBatchException(
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          "a failover has cut off batches of producer %d before sequence %d; a retry will be accepted"
+              .formatted(batch.producerId(), batch.baseSequence()));
     }
     return NEW;
   }

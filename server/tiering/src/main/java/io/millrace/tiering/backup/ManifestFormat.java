@@ -4,6 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.StoredSettings;
 import io.millrace.metadata.log.RecordFrame;
+import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.ConfigRecord;
 import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.metadata.record.MetadataRecord;
@@ -59,7 +60,9 @@ final class ManifestFormat {
 
   /// Passwords of key stores belong to the machines, and tokens to running clients.
   static boolean isSecret(MetadataRecord record) {
+    // A mirror has the credentials for its source. Its topics are restored as ordinary ones.
     return record instanceof DelegationTokenRecord
+        || Mirrors.isOfMirror(record)
         || (record instanceof ConfigRecord setting
             && StoredSettings.mayBeSecret(
                 ConfigResource.Type.forId(setting.resourceType()), setting.name()));

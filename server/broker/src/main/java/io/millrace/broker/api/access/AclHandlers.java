@@ -119,7 +119,8 @@ public final class AclHandlers {
 
     @Override
     public Reply handle(CreateAclsRequest request, RequestContext context) {
-      List<Outcome> outcomes = request.creations().stream().map(Create::check).toList();
+      List<Outcome> outcomes =
+          request.creations().stream().map(Create::rule).map(AclHandlers::check).toList();
       List<Acl> rules = new ArrayList<>();
       for (int i = 0; i < outcomes.size(); i++) {
         if (outcomes.get(i).isDone()) {
@@ -142,35 +143,6 @@ public final class AclHandlers {
           creation.host(),
           creation.operation(),
           creation.permissionType());
-    }
-
-    private static Outcome check(CreateAclsRequest.AclCreation rule) {
-      Optional<ResourceType> type = ResourceType.forId(rule.resourceType());
-      if (type.isEmpty() || type.get() == ResourceType.UNKNOWN || type.get() == ResourceType.ANY) {
-        return refused("there are no ACLs for resources of type " + rule.resourceType());
-      }
-      if (rule.resourceName().isEmpty()) {
-        return refused("an ACL needs the name of a resource");
-      }
-      if (type.get() == ResourceType.CLUSTER
-          && !rule.resourceName().equals(ResourceType.CLUSTER_NAME)) {
-        return refused("the name of the cluster is always " + ResourceType.CLUSTER_NAME);
-      }
-      if (rule.resourcePatternType() != LITERAL && rule.resourcePatternType() != PREFIXED) {
-        return refused("the pattern type of an ACL must be LITERAL (3) or PREFIXED (4)");
-      }
-      if (rule.operation() <= Operation.ANY.id()
-          || rule.operation() > Operation.TWO_PHASE_COMMIT.id()) {
-        return refused("there is no operation " + rule.operation());
-      }
-      if (rule.permissionType() != DENY && rule.permissionType() != ALLOW) {
-        return refused("the permission type of an ACL must be DENY (2) or ALLOW (3)");
-      }
-      return rule(rule).obstacle().map(Create::refused).orElse(Outcome.DONE);
-    }
-
-    private static Outcome refused(String why) {
-      return new Outcome(ErrorCode.INVALID_REQUEST, why);
     }
 
     private static ApiMessage response(List<Outcome> outcomes) {
@@ -254,5 +226,35 @@ public final class AclHandlers {
                   .toList())
           .build();
     }
+  }
+
+  /// Succeeds if this cluster can enforce an ACL.
+  public static Outcome check(Acl rule) {
+    Optional<ResourceType> type = ResourceType.forId(rule.resourceType());
+    if (type.isEmpty() || type.get() == ResourceType.UNKNOWN || type.get() == ResourceType.ANY) {
+      return refused("there are no ACLs for resources of type " + rule.resourceType());
+    }
+    if (rule.resourceName().isEmpty()) {
+      return refused("an ACL needs the name of a resource");
+    }
+    if (type.get() == ResourceType.CLUSTER
+        && !rule.resourceName().equals(ResourceType.CLUSTER_NAME)) {
+      return refused("the name of the cluster is always " + ResourceType.CLUSTER_NAME);
+    }
+    if (rule.patternType() != LITERAL && rule.patternType() != PREFIXED) {
+      return refused("the pattern type of an ACL must be LITERAL (3) or PREFIXED (4)");
+    }
+    if (rule.operation() <= Operation.ANY.id()
+        || rule.operation() > Operation.TWO_PHASE_COMMIT.id()) {
+      return refused("there is no operation " + rule.operation());
+    }
+    if (rule.permission() != DENY && rule.permission() != ALLOW) {
+      return refused("the permission type of an ACL must be DENY (2) or ALLOW (3)");
+    }
+    return rule.obstacle().map(AclHandlers::refused).orElse(Outcome.DONE);
+  }
+
+  private static Outcome refused(String why) {
+    return new Outcome(ErrorCode.INVALID_REQUEST, why);
   }
 }

@@ -147,8 +147,8 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
     LedPartition partition = found.get();
     LogConfig.Retention config = partition.log().config().retention();
-    if (config.isCompacting() && !config.isDeleting()) {
-      // Only compaction removes records from such a topic.
+    if (partition.isMirrored() || (config.isCompacting() && !config.isDeleting())) {
+      // Only compaction removes records from a compacted topic. A mirrored one follows its source.
       return Deletion.failed(index, ErrorCode.POLICY_VIOLATION);
     }
     long highWatermark = partition.highWatermark();

@@ -161,6 +161,9 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     if (replicaId >= 0) {
       return FetchReader.replica(replicaId, request.replicaState().replicaEpoch());
     }
+    if (request.emptyBatches() > 0) {
+      return FetchReader.MIRROR;
+    }
     return version >= FIRST_VERSION_WITH_RACK
         ? FetchReader.consumerIn(request.rackId())
         : FetchReader.CONSUMER;

@@ -60,7 +60,7 @@ public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLe
             .partition(wanted.partition())
             .errorCode(error.code());
     if (partition.isPresent() && error == ErrorCode.NONE) {
-      EpochEndOffset end = partition.get().log().endOffsetForEpoch(wanted.leaderEpoch());
+      EpochEndOffset end = partition.get().endOfEpoch(wanted.leaderEpoch());
       answer.leaderEpoch(end.leaderEpoch()).endOffset(end.endOffset());
     }
     return answer.build();

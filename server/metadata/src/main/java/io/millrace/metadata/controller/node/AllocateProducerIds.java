@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller.node;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Features;
 import io.millrace.metadata.controller.decision.BrokerEpoch;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
@@ -22,6 +23,9 @@ public record AllocateProducerIds(int brokerId, long brokerEpoch)
   /// without storing them. At this rate ids stay exact as JavaScript numbers.
   static final long IDS_PER_MS = 100;
 
+  /// The size of a [Features#PRODUCER_ID_RANGE], which lasts for 30 years.
+  static final long RANGE_SIZE = 100_000_000_000_000L;
+
   /// An exclusive block of `count` producer ids starting at `first`.
   public record ProducerIdBlock(Outcome outcome, long first, int count) {}
 
@@ -37,7 +41,8 @@ public record AllocateProducerIds(int brokerId, long brokerEpoch)
     if (!outcome.isDone()) {
       return refused(outcome);
     }
-    long first = Math.max(image.producerIds().next(), situation.nowMs() * IDS_PER_MS);
+    long range = image.features().level(Features.PRODUCER_ID_RANGE) * RANGE_SIZE;
+    long first = Math.max(image.producerIds().next(), range + situation.nowMs() * IDS_PER_MS);
     if (first > Long.MAX_VALUE - BLOCK_SIZE) {
       return refused(
           Outcome.failed(ErrorCode.UNKNOWN_SERVER_ERROR, "All producer ids are used up"));

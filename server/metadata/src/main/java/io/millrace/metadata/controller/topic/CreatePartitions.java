@@ -80,6 +80,11 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
     }
 
     private Outcome check(Topic topic, MorePartitions wanted) {
+      if (image.mirrors().isMirrored(topic.id())) {
+        return Outcome.failed(
+            ErrorCode.POLICY_VIOLATION,
+            "Topic '%s' is mirrored: add the partitions at its source".formatted(topic.name()));
+      }
       int existing = topic.partitionCount();
       int more = wanted.count() - existing;
       if (more <= 0) {

@@ -54,6 +54,13 @@ public record UndeleteTopic(
     if (deleted == null || deleted.returnEpoch() != returnEpoch) {
       return Decision.unchanged(TrashRules.notInTrash(name, id));
     }
+    if (image.mirrors().isMirrored(id) && !name.equals(deleted.topic().name())) {
+      return Decision.unchanged(
+          Outcome.failed(
+              ErrorCode.POLICY_VIOLATION,
+              "Topic '%s' is mirrored, and must keep the name that it has at its source"
+                  .formatted(deleted.topic().name())));
+    }
     Outcome outcome = checkName(image);
     if (outcome.isDone()) {
       List<List<Integer>> replicas =
