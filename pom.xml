@@ -46,6 +46,7 @@
     <module>server/queue</module>
     <module>server/registry</module>
     <module>server/undelete</module>
+    <module>server/mirror</module>
     <module>server/tiering</module>
     <module>server/observe</module>
     <module>server/main</module>
@@ -298,6 +299,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-undelete</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-mirror</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

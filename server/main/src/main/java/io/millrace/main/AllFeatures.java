@@ -1,6 +1,7 @@
 package io.millrace.main;
 
 import io.millrace.broker.Feature;
+import io.millrace.mirror.node.Mirroring;
 import io.millrace.observe.Observability;
 import io.millrace.queue.Queues;
 import io.millrace.registry.node.SchemaRegistry;
@@ -15,6 +16,7 @@ public final class AllFeatures {
       List.of(
           new Queues(), // share groups
           new SchemaRegistry(), // schemas and the validation of records
+          new Mirroring(), // copies of other clusters; it truncates before tiering resumes a log
           new Tiering(), // tiered topics and the backup
           new Undelete(), // the trash
           new Observability()); // history, audit and pushed metrics

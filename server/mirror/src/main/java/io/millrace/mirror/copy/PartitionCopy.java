@@ -1,0 +1,377 @@
+package io.millrace.mirror.copy;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.metadata.config.TopicKeys;
+import io.millrace.metadata.mirror.MirrorState;
+import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.mirror.remote.BatchComparison;
+import io.millrace.mirror.remote.Brokers;
+import io.millrace.mirror.remote.LogQueries;
+import io.millrace.mirror.state.MirrorServices;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.FetchResponse.PartitionData;
+import io.millrace.protocol.message.ProbeMirrorResponse.ProbedPartition;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.replication.LedPartition;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.log.DeferredFlushes;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
+import io.millrace.storage.segment.LogSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// A mirrored partition that this broker leads, for one leader epoch. It appends what a
+/// [SourceFetcher] brings. The fetchers of two brokers of the source may overlap, so a response
+/// counts only if the log still ends where it was asked for.
+///
+/// The topic's state is read under the lock. So once [#probe] has run after a change of the state,
+/// nothing happens that the new state forbids.
+public final class PartitionCopy {
+  /// A copy that ran further ahead of its followers would push them out of the ISR.
+  private static final int MAX_UNCOMMITTED_BYTES = 8 << 20;
+
+  /// A forwarded batch is acknowledged when it is copied, which must not take a producer's timeout.
+  private static final long MAX_FORWARDING_LAG_MS = 5_000;
+
+  /// Tombstones stay at least until the next compaction, whatever `delete.retention.ms` says.
+  private static final long MIN_TOMBSTONE_MS = 120_000;
+
+  private final LedPartition partition;
+  private final PartitionLog log;
+  private final MirrorServices services;
+  private final String mirror;
+  private final TopicPartition name;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private CopyProgress progress = new CopyProgress();
+
+  @GuardedBy("lock")
+  private boolean hasTransactions;
+
+  /// The source has no records below this offset, and the gap is reported.
+  @GuardedBy("lock")
+  private long sourceStart;
+
+  /// The log start offset in the source's last response.
+  @GuardedBy("lock")
+  private long reportedStart;
+
+  private final long firstOffset;
+
+  /// The bytes that were appended since the log ended at `awaitedEnd`.
+  @GuardedBy("lock")
+  private long aheadBytes;
+
+  @GuardedBy("lock")
+  private long awaitedEnd;
+
+  /// The topic's `sinceOffset` for which `progress` holds.
+  @GuardedBy("lock")
+  private long startedAt;
+
+  /// Whether the source may have changed unseen. One that was restored from a disk's copy has other
+  /// records under the same leader epoch.
+  private volatile boolean isInDoubt = true;
+
+  private volatile String problem = "";
+  private volatile int sourceLeader = -1;
+
+  /// Where the next fetch begins.
+  ///
+  /// @param lastEpoch the leader epoch of the record before it; -1 if there is none to compare
+  /// @param overlaps whether that record is fetched again, to compare it
+  record Position(long offset, int lastEpoch, boolean overlaps) {}
+
+  PartitionCopy(LedPartition partition, MirroredTopicRecord topic, MirrorServices services) {
+    this.partition = partition;
+    this.log = partition.log();
+    this.services = services;
+    this.mirror = topic.mirror();
+    this.name = new TopicPartition(topic.name(), partition.name().partition());
+    this.hasTransactions =
+        log.activeProducers().stream().anyMatch(each -> each.coordinatorEpoch() >= 0);
+    this.sourceStart = topic.partitions().get(name.partition()).startOffset();
+    this.firstOffset = sourceStart;
+  }
+
+  public LedPartition partition() {
+    return partition;
+  }
+
+  public String mirror() {
+    return mirror;
+  }
+
+  /// The name of the partition at the source.
+  public TopicPartition name() {
+    return name;
+  }
+
+  /// The topic's record; null if this leadership is over.
+  public @Nullable MirroredTopicRecord topic() {
+    return partition.isClosed() ? null : services.image().mirrors().topics().get(log.topicId());
+  }
+
+  /// Like [#topic]; also null in a state in which nothing is copied.
+  @Nullable MirroredTopicRecord copying() {
+    MirroredTopicRecord topic = topic();
+    return topic != null && MirrorState.of(topic).isCopying() ? topic : null;
+  }
+
+  Position position() {
+    lock.lock();
+    try {
+      long end = log.logEndOffset();
+      return end > sourceStart
+          ? new Position(end, lastEpoch(), isInDoubt && end > log.firstOffset())
+          : new Position(sourceStart, -1, false);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private int lastEpoch() {
+    RemoteLog remote = log.remote();
+    long last = log.logEndOffset() - 1;
+    return log.latestEpoch() < 0
+            && remote != null
+            && last >= remote.startOffset()
+            && last < remote.endOffset()
+        ? remote.epochAt(last)
+        : log.latestEpoch();
+  }
+
+  /// Whether the next fetch has to wait for the followers.
+  boolean isAhead() {
+    lock.lock();
+    try {
+      return aheadBytes > MAX_UNCOMMITTED_BYTES && !partition.isCommitted(awaitedEnd);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void skipTo(long offset) {
+    lock.lock();
+    try {
+      sourceStart = Math.max(sourceStart, offset);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The broker of the source that this partition was last fetched from.
+  public int sourceLeader() {
+    return sourceLeader;
+  }
+
+  void noteSourceLeader(int broker) {
+    sourceLeader = broker;
+  }
+
+  void noteProblem(String reason) {
+    problem = reason;
+  }
+
+  /// Has the next fetch compare the last record.
+  void doubt() {
+    isInDoubt = true;
+  }
+
+  /// Appends the records of a response to a fetch from `asked`.
+  void take(Position asked, PartitionData data, DeferredFlushes flushes)
+      throws IOException, HaltException {
+    lock.lock();
+    try {
+      MirroredTopicRecord topic = copying();
+      if (topic == null || !position().equals(asked)) {
+        return;
+      }
+      if (topic.sinceOffset() != startedAt
+          && progress.sourceEnd() > data.highWatermark()
+          && progress.forwarding() == 0) {
+        progress = new CopyProgress(); // The source was truncated while this topic stood still.
+      }
+      startedAt = topic.sinceOffset();
+      progress.noteSourceEnd(data.highWatermark(), services.clock().nanos());
+      reportedStart = data.logStartOffset();
+      long end = log.logEndOffset();
+      if (asked.overlaps) {
+        compareLastRecord(data, end);
+        return;
+      }
+      isInDoubt = false;
+      FetchedBatches batches =
+          FetchedBatches.of(name, LogQueries.bytes(data.records()), end, lastEpoch());
+      if (batches.lastEpoch() >= partition.leaderEpoch()) {
+        throw new IOException(
+            "the source has reached leader epoch "
+                + batches.lastEpoch()
+                + ", and this cluster's is not raised yet");
+      }
+      if (batches.hasGaps() && mayLackTombstones(topic)) {
+        throw new HaltException(
+            name
+                + " was behind for longer than delete.retention.ms, so it may keep keys that the source has deleted. 'millrace mirror resume --truncate' copies it anew; 'resume' continues anyway");
+      }
+      hasTransactions |= batches.hasTransactions();
+      if (batches.bytes().hasRemaining()) {
+        append(batches.bytes(), flushes);
+      } else if (end < asked.offset && asked.offset == data.highWatermark()) {
+        // The source has deleted all its records. Its next offset has to be this log's too.
+        append(BatchHeader.empty(asked.offset - 1, asked.offset - 1, batches.lastEpoch()), flushes);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void compareLastRecord(PartitionData data, long end) throws IOException, HaltException {
+    ByteBuffer fetched = LogQueries.bytes(data.records());
+    try (LogSlice own = log.read(end - 1, 1, end, true).orThrow()) {
+      if (BatchComparison.of(fetched, LogQueries.bytes(own), end - 1, end).differing() >= 0) {
+        throw HaltException.diverged(name, end - 1, end);
+      }
+    }
+    // The response may have had no room for the batch.
+    isInDoubt = data.highWatermark() >= end && !RecordBatches.over(fetched).next();
+  }
+
+  @GuardedBy("lock")
+  private void append(ByteBuffer batches, DeferredFlushes flushes) throws IOException {
+    if (partition.isCommitted(awaitedEnd)) {
+      awaitedEnd = log.logEndOffset();
+      aheadBytes = 0;
+    }
+    aheadBytes += batches.remaining();
+    var _ = partition.appendMirrored(batches, flushes);
+  }
+
+  /// Whether compaction at the source may have removed tombstones and markers for records of this
+  /// log.
+  @GuardedBy("lock")
+  private boolean mayLackTombstones(MirroredTopicRecord topic) {
+    return log.config().retention().isCompacting()
+        && log.logEndOffset() > log.logStartOffset()
+        && lagMs(topic) > MIN_TOMBSTONE_MS
+        && lagMs(topic)
+            > services
+                .broker()
+                .node()
+                .settings()
+                .topic(services.image(), partition.name().topic())
+                .get(TopicKeys.DELETE_RETENTION_MS);
+  }
+
+  /// Notes a fetch without an error. A fetch session does not mention partitions without news.
+  void noteFetched(long askedNanos, long now) throws IOException, InterruptedException {
+    long start;
+    lock.lock();
+    try {
+      problem = "";
+      progress.noteFetched(log.logEndOffset(), askedNanos, now);
+      boolean follows =
+          reportedStart > log.firstOffset() && services.store().mirror(mirror).followsStart();
+      start = Math.min(follows ? reportedStart : firstOffset, partition.highWatermark());
+    } finally {
+      lock.unlock();
+    }
+    if (start > 0 && start > log.firstOffset() && copying() != null) {
+      deleteBefore(start);
+    }
+  }
+
+  private void deleteBefore(long offset) throws IOException, InterruptedException {
+    RemoteLog remote = log.futureRemote();
+    if (remote != null) {
+      services
+          .local()
+          .check(
+              remote
+                  .deleteBefore(
+                      offset, partition.leaderEpoch(), services.clock().deadlineIn(Brokers.TIMEOUT))
+                  .code(),
+              "its new start offset");
+    }
+    log.followLogStartOffset(offset);
+    partition.wakeReaders();
+  }
+
+  @GuardedBy("lock")
+  private long lagMs(MirroredTopicRecord topic) {
+    long seen = progress.lagMs(services.clock().nanos());
+    long stored =
+        Math.max(
+            0,
+            services.clock().wallMs()
+                - services.image().mirrors().withProgress(topic).completeMs());
+    return seen < 0 ? stored : Math.min(seen, stored);
+  }
+
+  /// Admits a batch for forwarding, which [#endForward] has to follow. Otherwise returns why not.
+  public Optional<String> beginForward(int records) {
+    lock.lock();
+    try {
+      MirroredTopicRecord topic = topic();
+      long lagMs = progress.lagMs(services.clock().nanos());
+      if (topic == null) {
+        return Optional.of("its leader is changing");
+      } else if (!MirrorState.MIRRORING.isOf(topic)) {
+        return Optional.of("its state is " + MirrorState.of(topic).text());
+      } else if (!partition.hasEnoughReplicas()) {
+        return Optional.of("it has fewer replicas in sync than min.insync.replicas");
+      } else if (lagMs < 0 || lagMs > MAX_FORWARDING_LAG_MS) {
+        return Optional.of("it has not caught up with its source");
+      }
+      progress.beginForward(records);
+      return Optional.empty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  public void endForward() {
+    lock.lock();
+    try {
+      progress.endForward(services.clock().nanos());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  public ProbedPartition probe() {
+    lock.lock();
+    try {
+      MirroredTopicRecord topic = topic();
+      return ProbedPartition.builder()
+          .topicId(log.topicId())
+          .partition(name.partition())
+          .leaderEpoch(partition.leaderEpoch())
+          .lastStableOffset(partition.lastStableOffset())
+          .highWatermark(partition.highWatermark())
+          .endOffset(log.logEndOffset())
+          .cut(log.logEndOffset())
+          .lastEpoch(lastEpoch())
+          .compactedBelow(
+              log.config().retention().isCompacting()
+                  ? log.view().segments().active().baseOffset()
+                  : -1)
+          .mayLackTombstones(topic != null && mayLackTombstones(topic))
+          .isAgreed(partition.isAgreed())
+          .hasTransactions(hasTransactions)
+          .sourceEnd(progress.sourceEnd())
+          .lagMs(topic == null ? -1 : lagMs(topic))
+          .quietMs(progress.quietMs())
+          .forwarding(progress.forwarding())
+          .problem(problem)
+          .build();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,266 @@
+package io.millrace.mirror.copy;
+
+import io.millrace.connection.ApiConnection;
+import io.millrace.host.Backoff;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
+import io.millrace.host.StopSignal;
+import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.mirror.remote.LogQueries;
+import io.millrace.mirror.state.MirrorServices;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
+import io.millrace.protocol.message.FetchResponse.PartitionData;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.storage.log.DeferredFlushes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Fetches the partitions that one broker of the source leads, as an ordinary consumer that reads
+/// uncommitted records too. It is one task with one connection.
+final class SourceFetcher {
+  private static final Logger LOG = LoggerFactory.getLogger(SourceFetcher.class);
+  private static final int MAX_WAIT_MS = 200;
+  private static final int SHORT_WAIT_MS = 5;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final MirrorServices services;
+  private final Clock clock;
+  private final String mirror;
+  private final int broker;
+  private final Runnable onStaleMetadata;
+  private final StopSignal stop;
+  private final CopySession session = new CopySession();
+  private final DeferredFlushes flushes = new DeferredFlushes();
+  private final Map<PartitionCopy, Retry> retries = new HashMap<>();
+
+  /// The partitions that were fetched on this connection.
+  private final Set<PartitionCopy> seen = new HashSet<>();
+
+  /// The source's leader epochs in which logs were compared, on this connection.
+  private final Map<PartitionCopy, Integer> compared = new HashMap<>();
+
+  private volatile List<Assigned> assigned = List.of();
+  private volatile @Nullable ApiConnection connection;
+  private int fetches;
+
+  /// A partition, and the epoch of its leader at the source.
+  record Assigned(PartitionCopy copy, int sourceEpoch) {}
+
+  private record Retry(Backoff backoff, Deadline due) {}
+
+  private interface Step {
+    void run() throws IOException, InterruptedException, HaltException;
+  }
+
+  SourceFetcher(MirrorServices services, String mirror, int broker, Runnable onStaleMetadata) {
+    this.services = services;
+    this.clock = services.clock();
+    this.mirror = mirror;
+    this.broker = broker;
+    this.onStaleMetadata = onStaleMetadata;
+    this.stop = new StopSignal(clock);
+  }
+
+  void assign(List<Assigned> partitions) {
+    assigned = partitions;
+  }
+
+  void stop() {
+    stop.give();
+    disconnect();
+  }
+
+  void run() throws InterruptedException {
+    Backoff backoff =
+        services.backoff(
+            LOG, "fetch from broker %d of the source of mirror '%s'".formatted(broker, mirror));
+    try {
+      while (!stop.isGiven()) {
+        try {
+          fetch();
+          backoff.succeed();
+        } catch (IOException | RuntimeException e) {
+          disconnect();
+          if (!stop.isGiven()) {
+            String reason = MirrorServices.reason(e);
+            assigned.forEach(each -> each.copy.noteProblem(reason));
+            onStaleMetadata.run();
+            stop.await(backoff.fail(reason));
+          }
+        }
+      }
+    } finally {
+      disconnect();
+    }
+  }
+
+  private void fetch() throws IOException, InterruptedException {
+    ApiConnection open = connection;
+    if (open == null) {
+      open = services.sources().of(mirror).connect(broker, true);
+      connection = open;
+      session.reset();
+      compared.clear();
+      seen.clear();
+    }
+    Deadline deadline = clock.deadlineIn(TIMEOUT);
+    short version =
+        open.versions(deadline).newest(ApiKey.FETCH, CopySession.FIRST_VERSION_WITH_IDS);
+    List<Assigned> all = assigned;
+    List<CopySession.Asked> asked = ready(all, version);
+    int waitMs = asked.size() + retries.size() < all.size() ? SHORT_WAIT_MS : MAX_WAIT_MS;
+    if (asked.isEmpty()) {
+      stop.await(Duration.ofMillis(SHORT_WAIT_MS * (retries.isEmpty() ? 1 : 10)));
+      return;
+    }
+    if (asked.stream().anyMatch(each -> each.sourceId().isZero())) {
+      version = (short) Math.min(version, CopySession.FIRST_VERSION_WITH_IDS - 1);
+    }
+    // Without a session, the first partitions could fill every response.
+    Collections.rotate(asked, fetches++);
+    long askedNanos = clock.nanos();
+    var response =
+        (FetchResponse)
+            open.call(ApiKey.FETCH, version, session.request(asked, version, waitMs), deadline);
+    if (!session.accept(response)) {
+      throw new IOException(
+          "the source has ended the fetch session: " + ErrorCode.forCode(response.errorCode()));
+    }
+    Set<PartitionCopy> failed = takeAll(response);
+    long now = clock.nanos();
+    // A throttled response is empty, whatever the source has.
+    boolean isCurrent = response.throttleTimeMs() == 0 || !response.responses().isEmpty();
+    for (CopySession.Asked each : asked) {
+      if (isCurrent
+          && !failed.contains(each.copy())
+          && attempt(each.copy(), () -> each.copy().noteFetched(askedNanos, now))) {
+        Optional.ofNullable(retries.remove(each.copy()))
+            .ifPresent(retry -> retry.backoff.succeed());
+      }
+    }
+    if (response.throttleTimeMs() > 0) {
+      stop.await(Duration.ofMillis(response.throttleTimeMs()));
+    }
+  }
+
+  private List<CopySession.Asked> ready(List<Assigned> all, short version)
+      throws InterruptedException {
+    retries.keySet().removeIf(copy -> copy.copying() == null);
+    seen.removeIf(copy -> copy.partition().isClosed());
+    compared.keySet().retainAll(seen);
+    List<CopySession.Asked> ready = new ArrayList<>(all.size());
+    for (Assigned each : all) {
+      MirroredTopicRecord topic = each.copy.copying();
+      Retry retry = retries.get(each.copy);
+      if (topic != null && (retry == null || clock.isPast(retry.due)) && !each.copy.isAhead()) {
+        if (seen.add(each.copy)) {
+          each.copy.doubt();
+        }
+        var asked =
+            new CopySession.Asked(
+                each.copy, topic.sourceId(), each.copy.position(), each.sourceEpoch);
+        if (version >= CopySession.FIRST_VERSION_WITH_DIVERGENCE
+            || attempt(each.copy, () -> compare(asked))) {
+          ready.add(asked);
+        }
+      }
+    }
+    return ready;
+  }
+
+  private void compare(CopySession.Asked asked)
+      throws IOException, InterruptedException, HaltException {
+    if (!Objects.equals(compared.get(asked.copy()), asked.sourceEpoch())) {
+      discontinuities().compare(asked);
+      compared.put(asked.copy(), asked.sourceEpoch());
+    }
+  }
+
+  /// Returns the partitions that have made no progress.
+  private Set<PartitionCopy> takeAll(FetchResponse response) throws InterruptedException {
+    Set<PartitionCopy> failed = new HashSet<>();
+    try {
+      for (FetchableTopicResponse topic : response.responses()) {
+        for (PartitionData data : topic.partitions()) {
+          CopySession.Asked asked = session.find(topic, data);
+          if (asked != null
+              && (!attempt(asked.copy(), () -> take(asked, data)) || isDiscontinuous(data))) {
+            failed.add(asked.copy());
+          }
+        }
+      }
+    } finally {
+      flushes.handOver();
+    }
+    return failed;
+  }
+
+  private static boolean isDiscontinuous(PartitionData data) {
+    return data.errorCode() == ErrorCode.OFFSET_OUT_OF_RANGE.code()
+        || data.divergingEpoch().epoch() >= 0;
+  }
+
+  private void take(CopySession.Asked asked, PartitionData data)
+      throws IOException, InterruptedException, HaltException {
+    if (isDiscontinuous(data)) {
+      flushes.handOver();
+      session.reset();
+      discontinuities().resolve(asked, data.divergingEpoch().endOffset());
+    } else if (data.errorCode() != ErrorCode.NONE.code()) {
+      throw new IOException("the source answers " + ErrorCode.forCode(data.errorCode()));
+    } else {
+      asked.copy().take(asked.position(), data, flushes);
+    }
+  }
+
+  private Discontinuities discontinuities() throws IOException {
+    return new Discontinuities(services.store(), new LogQueries(services.sources().of(mirror)));
+  }
+
+  /// Returns false if the step has failed. That delays only its own partition.
+  private boolean attempt(PartitionCopy copy, Step step) throws InterruptedException {
+    try {
+      try {
+        step.run();
+        return true;
+      } catch (HaltException e) {
+        MirroredTopicRecord topic = copy.copying();
+        if (topic != null) {
+          services.store().halt(topic, String.valueOf(e.getMessage()));
+        }
+      }
+    } catch (IOException | InvalidBatchException e) {
+      Retry last = retries.get(copy);
+      Backoff backoff =
+          last != null ? last.backoff : services.backoff(LOG, "mirror " + copy.name());
+      copy.noteProblem(String.valueOf(e.getMessage()));
+      retries.put(
+          copy, new Retry(backoff, clock.deadlineIn(backoff.fail(String.valueOf(e.getMessage())))));
+      onStaleMetadata.run();
+    }
+    return false;
+  }
+
+  private void disconnect() {
+    ApiConnection open = connection;
+    connection = null;
+    if (open != null) {
+      open.close();
+    }
+  }
+}

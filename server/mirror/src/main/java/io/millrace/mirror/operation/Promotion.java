@@ -1,0 +1,177 @@
+package io.millrace.mirror.operation;
+
+import io.millrace.metadata.mirror.MirrorState;
+import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.mirror.remote.ClusterView;
+import io.millrace.mirror.remote.LogQueries;
+import io.millrace.mirror.state.MirrorStore;
+import io.millrace.mirror.state.Refusal;
+import io.millrace.mirror.sync.AccessSync;
+import io.millrace.mirror.sync.GroupOffsets;
+import io.millrace.mirror.sync.Probe;
+import io.millrace.mirror.sync.TopicSync;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
+import io.millrace.protocol.message.ProbeMirrorResponse.ProbedPartition;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// `promote`: makes mirrored topics this cluster's own, without losing or repeating a record.
+///
+/// All that can be checked is checked while producers still write. Then they are held back until
+/// the copy has reached the source's end. If that fails, the topics are mirrored as before.
+record Promotion(Operation operation) {
+  private static final Duration HOLD_LIMIT = Duration.ofSeconds(10);
+  private static final int MAX_QUIET_MS = 600_000;
+  private static final long MAX_LAG_MS = 2_000;
+
+  void run() throws IOException, InterruptedException {
+    int quietMs = operation.request.quietMs();
+    if (quietMs < 0 || quietMs > MAX_QUIET_MS) {
+      throw new Refusal(
+          "the quiet time must be between 0 and %d s, not %d", MAX_QUIET_MS / 1000, quietMs / 1000);
+    }
+    if (operation.topics(state -> !state.isOwn()).isEmpty()) {
+      operation.setStopped(true);
+      operation.lines.add("No topic is left to promote.");
+      return;
+    }
+    operation.insist(this::synchronize);
+    long begun = operation.retry(HOLD_LIMIT.plusMillis(quietMs), this::checkReady);
+    List<MirroredTopicRecord> held =
+        operation.retry(
+            HOLD_LIMIT, () -> operation.store().move(candidates(), MirrorState.PROMOTING));
+    try {
+      Map<TopicPartition, Long> ends = operation.retry(HOLD_LIMIT, () -> finalEnds(held));
+      operation.store().write(held.stream().map(topic -> promoted(topic, ends)).toList());
+    } catch (IOException e) {
+      // If the promotion was made after all, the versions have changed, and this is refused.
+      operation.store().move(held, MirrorState.MIRRORING);
+      throw new IOException(e.getMessage() + ". Nothing is promoted", e);
+    }
+    operation.lines.add(
+        "Promoted %s. Producers were held back for %d ms."
+            .formatted(
+                Operation.count(held), (operation.services.clock().nanos() - begun) / 1_000_000));
+    operation.insist(() -> operation.setStopped(true));
+  }
+
+  private List<MirroredTopicRecord> candidates() throws Refusal {
+    List<MirroredTopicRecord> topics = operation.topics(state -> !state.isOwn());
+    for (MirroredTopicRecord topic : topics) {
+      if (!MirrorState.of(topic).isCopying()) {
+        throw new Refusal(
+            "topic '%s' is %s. Resume it, or name the others with --topics",
+            topic.name(), MirrorState.of(topic).text());
+      }
+    }
+    return topics;
+  }
+
+  /// Copies the last changes of ACLs, topics and settings.
+  private void synchronize() throws IOException, InterruptedException {
+    var _ = candidates();
+    AccessSync access = new AccessSync(operation.services, operation.mirror(), operation.source());
+    operation.store().write(access.plan());
+    TopicSync topics = new TopicSync(operation.services, operation.mirror(), operation.source());
+    topics.run(true);
+    if (operation.isForAll() && !topics.problems().isEmpty()) {
+      throw new IOException(topics.problems().getFirst());
+    }
+    operation.warnings.addAll(topics.problems());
+    operation.warnings.addAll(access.notes());
+  }
+
+  /// Returns the time at which the topics were found ready.
+  private long checkReady() throws IOException, InterruptedException {
+    List<MirroredTopicRecord> topics = candidates();
+    Probe probe = Probe.of(operation.services, operation.name);
+    for (TopicPartition name : MirrorStore.partitions(topics)) {
+      ProbedPartition copy = probe.get(name);
+      if (copy.lagMs() > MAX_LAG_MS || !copy.problem().isEmpty()) {
+        throw new IOException(
+            "%s is %d s behind its source. %s"
+                .formatted(name, copy.lagMs() / 1000, copy.problem())
+                .strip());
+      }
+      checkWriters(name, copy);
+    }
+    var _ = lastOffsets(topics);
+    return operation.services.clock().nanos();
+  }
+
+  private void checkWriters(TopicPartition name, ProbedPartition copy) throws IOException {
+    if (copy.lastStableOffset() < copy.highWatermark()) {
+      throw new IOException(
+          "%s has an open transaction from offset %d. Stop its producer, and let it end at the source"
+              .formatted(name, copy.lastStableOffset()));
+    }
+    if (copy.quietMs() < operation.request.quietMs()) {
+      throw new IOException(
+          "a client still writes to %s at the source. Move it here, or stop it".formatted(name));
+    }
+  }
+
+  private GroupOffsets lastOffsets(List<MirroredTopicRecord> topics)
+      throws IOException, InterruptedException {
+    GroupOffsets offsets = GroupOffsets.read(operation.source(), operation.mirror(), topics, true);
+    if (!offsets.active().isEmpty()) {
+      throw new IOException(
+          "group '%s' has members at the source, which would get no more records. Move them, or exclude the group"
+              .formatted(offsets.active().getFirst()));
+    }
+    return offsets;
+  }
+
+  /// Returns the ends of the source, if the copy has reached them and nothing can follow.
+  private Map<TopicPartition, Long> finalEnds(List<MirroredTopicRecord> topics)
+      throws IOException, InterruptedException {
+    Probe probe = Probe.of(operation.services, operation.name);
+    ClusterView view = operation.source().refresh();
+    for (MirroredTopicRecord topic : topics) {
+      MetadataResponseTopic there = view.topics().get(topic.name());
+      if (there == null
+          || TopicSync.whyGone(topic, view).isPresent()
+          || there.partitions().size() != topic.partitions().size()) {
+        throw new IOException("topic '" + topic.name() + "' has changed at the source");
+      }
+    }
+    LogQueries logs = new LogQueries(operation.source());
+    Map<TopicPartition, Long> ends = logs.ends(MirrorStore.partitions(topics));
+    for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
+      ProbedPartition copy = probe.get(end.getKey());
+      if (copy.forwarding() > 0) {
+        throw new IOException("the source has not answered a batch for " + end.getKey());
+      }
+      if (copy.highWatermark() != end.getValue()
+          || copy.endOffset() != end.getValue()
+          || !copy.problem().isEmpty()) {
+        throw new IOException(
+            "%s is committed up to offset %d here, and up to %d at the source"
+                .formatted(end.getKey(), copy.highWatermark(), end.getValue()));
+      }
+      checkWriters(end.getKey(), copy);
+    }
+    lastOffsets(topics).commit(operation.services.local(), ends, GroupOffsets.Rule.FORWARD);
+    if (!logs.ends(ends.keySet()).equals(ends)) {
+      throw new IOException("a client still writes at the source. Move it here, or stop it");
+    }
+    return ends;
+  }
+
+  private static MirroredTopicRecord promoted(
+      MirroredTopicRecord topic, Map<TopicPartition, Long> ends) {
+    var partitions =
+        MirrorStore.partitions(List.of(topic)).stream()
+            .map(
+                name ->
+                    topic.partitions().get(name.partition()).toBuilder()
+                        .endOffset(Objects.requireNonNull(ends.get(name)))
+                        .build());
+    return MirrorStore.in(
+        MirrorState.PROMOTED, topic.toBuilder().partitions(partitions.toList()).build());
+  }
+}

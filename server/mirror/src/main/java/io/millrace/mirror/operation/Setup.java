@@ -1,0 +1,231 @@
+package io.millrace.mirror.operation;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Features;
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.log.RecordFrame;
+import io.millrace.metadata.mirror.MirrorState;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.MirrorRecord;
+import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
+import io.millrace.mirror.remote.ClusterView;
+import io.millrace.mirror.remote.Source;
+import io.millrace.mirror.state.Patterns;
+import io.millrace.mirror.state.Refusal;
+import io.millrace.mirror.sync.AccessSync;
+import io.millrace.mirror.sync.TopicSync;
+import io.millrace.protocol.message.AlterMirrorRequest;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DescribeMirrorsRequest;
+import io.millrace.protocol.message.DescribeMirrorsResponse;
+import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirror;
+import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirrorTopic;
+import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/// The commands that name a source: `check`, `add` and `reverse`. Each reads the source before it
+/// stores anything.
+record Setup(Operation operation) {
+  static final String REVERSING = "'millrace mirror reverse' has not ended. Run it again";
+  private static final int MAX_BYTES = 100_000;
+
+  /// With more, producer ids would not be exact as JavaScript numbers.
+  private static final int MAX_ID_RANGE = 80;
+
+  void check() throws IOException, InterruptedException {
+    MirrorRecord mirror = proposal();
+    try (Source source = open(mirror)) {
+      new Preview(operation, identified(mirror, source), source).run();
+    }
+  }
+
+  void add() throws IOException, InterruptedException {
+    define(false);
+    copyTopics();
+  }
+
+  void reverse() throws IOException, InterruptedException {
+    define(true);
+    operation.insist(
+        () -> operation.store().write(takenOver(operation.mirror(), operation.source())));
+    operation.insist(
+        () ->
+            new Realignment(operation)
+                .run(
+                    operation.store().topics(operation.name, MirrorState.HALTED::equals).stream()
+                        .filter(each -> each.reason().equals(REVERSING))
+                        .toList()));
+    copyTopics();
+  }
+
+  private void copyTopics() throws IOException, InterruptedException {
+    operation.insist(
+        () -> {
+          TopicSync topics =
+              new TopicSync(operation.services, operation.mirror(), operation.source());
+          topics.run(true);
+          operation.warnings.addAll(topics.problems());
+          operation.warnings.addAll(topics.notes());
+        });
+    List<MirroredTopicRecord> topics =
+        operation.store().topics(operation.name, state -> !state.isOwn());
+    for (String pattern : operation.request.topics()) {
+      if (topics.stream().noneMatch(each -> Patterns.matches(pattern, each.name()))) {
+        operation.warnings.add("No mirrored topic matches '" + pattern + "' yet");
+      }
+    }
+    operation.lines.add(
+        "Mirroring %s from cluster %s."
+            .formatted(Operation.count(topics), operation.mirror().clusterId()));
+  }
+
+  private void define(boolean isReverse) throws IOException, InterruptedException {
+    MirrorRecord proposal = proposal();
+    try (Source source = open(proposal)) {
+      MirrorRecord mirror = identified(proposal, source);
+      if (isReverse
+          && takenOver(mirror, source).isEmpty()
+          && operation.store().topics(operation.name, state -> !state.isOwn()).isEmpty()) {
+        throw new Refusal(
+            "the source has taken over no topic from this cluster. Run 'millrace mirror failover' or 'promote' there first");
+      }
+      List<MetadataRecord> changes = new ArrayList<>(List.of(mirror));
+      AccessSync access = new AccessSync(operation.services, mirror, source);
+      changes.addAll(access.plan());
+      short range = operation.services.image().features().level(Features.PRODUCER_ID_RANGE);
+      if (describe(source).filter(other -> other.producerIdRange() == range).isPresent()
+          && range < MAX_ID_RANGE) {
+        changes.add(Features.toRecord(Features.PRODUCER_ID_RANGE, (short) (range + 1)));
+      }
+      operation.store().write(changes);
+      operation.warnings.addAll(access.notes());
+    }
+  }
+
+  private MirrorRecord proposal() throws Refusal {
+    AlterMirrorRequest request = operation.request;
+    if (!request.name().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
+      throw new Refusal(
+          "the name of a mirror has up to 64 letters, digits, '.', '_' and '-', and begins with a letter or a digit");
+    }
+    MirrorRecord before = operation.services.image().mirrors().byName().get(request.name());
+    MirrorRecord mirror =
+        (before == null ? MirrorRecord.builder() : before.toBuilder())
+            .name(request.name())
+            .isStopped(false)
+            .bootstrap(request.bootstrap())
+            .settings(
+                request.settings().stream()
+                    .map(
+                        each ->
+                            MirrorRecord.SourceSetting.builder()
+                                .name(each.name())
+                                .value(each.value())
+                                .build())
+                    .toList())
+            .topics(request.topics())
+            .excludedTopics(request.excludedTopics())
+            .excludedGroups(request.excludedGroups())
+            .isReadOnly(request.isReadOnly())
+            .followsStart(request.followsStart())
+            .skipsAccess(request.skipsAccess())
+            .build();
+    if (RecordFrame.frame(mirror).remaining() > MAX_BYTES) {
+      throw new Refusal(
+          "the settings and patterns of a mirror may have %d bytes. Use '*', and put certificates into files",
+          MAX_BYTES);
+    }
+    return mirror;
+  }
+
+  private Source open(MirrorRecord mirror) throws IOException {
+    return new Source(operation.services.broker().node(), mirror);
+  }
+
+  private MirrorRecord identified(MirrorRecord mirror, Source source) throws IOException {
+    String clusterId = source.view().clusterId();
+    if (clusterId.equals(operation.services.broker().node().clusterId())) {
+      throw new Refusal(
+          "%s has the id of this cluster, %s. A mirror needs two clusters with different ids",
+          mirror.bootstrap(), clusterId);
+    }
+    return mirror.toBuilder().clusterId(clusterId).build();
+  }
+
+  /// Empty unless the source is Millrace.
+  private static Optional<DescribeMirrorsResponse> describe(Source source)
+      throws IOException, InterruptedException {
+    var response =
+        source.tryCall(
+            ApiKey.DESCRIBE_MIRRORS,
+            0,
+            DescribeMirrorsRequest.builder().build(),
+            DescribeMirrorsResponse.class);
+    if (response.isPresent()) {
+      source.check(response.get().errorCode(), "its mirrors, which needs Describe on the cluster");
+    }
+    return response;
+  }
+
+  /// Returns the records that halt the topics which the source has taken over from this cluster.
+  private List<MirroredTopicRecord> takenOver(MirrorRecord mirror, Source source)
+      throws IOException, InterruptedException {
+    TopicSync sync = new TopicSync(operation.services, mirror, source);
+    ClusterImage image = operation.services.image();
+    List<MirroredTopicRecord> records = new ArrayList<>();
+    List<DescribedMirror> others =
+        describe(source).map(DescribeMirrorsResponse::mirrors).orElse(List.of());
+    ClusterView view = source.refresh();
+    for (DescribedMirrorTopic described :
+        others.stream().flatMap(each -> each.topics().stream()).toList()) {
+      Topic topic = image.topic(described.topicId()).orElse(null);
+      MetadataResponseTopic there = view.topics().get(described.name());
+      boolean isOwnThere =
+          List.of(MirrorState.PROMOTED.text(), MirrorState.FAILED_OVER.text())
+              .contains(described.state());
+      // With a lower epoch, the source has had the topic before this cluster took it back.
+      if (topic != null
+          && there != null
+          && isOwnThere
+          && sync.selects(described.name())
+          && !image.mirrors().isMirrored(topic.id())
+          && there.partitions().getFirst().leaderEpoch()
+              > Objects.requireNonNull(topic.partition(0)).leaderEpoch()) {
+        MirroredTopicRecord before = image.mirrors().topics().get(topic.id());
+        records.add(
+            sync.newTopic(described.name(), there).toBuilder()
+                .version(before == null ? 0 : before.version())
+                .state(MirrorState.HALTED.code())
+                .reason(REVERSING)
+                .completeMs(described.sinceMs())
+                .partitions(partitions(image, described, there))
+                .build());
+      }
+    }
+    return records;
+  }
+
+  private static List<MirroredPartition> partitions(
+      ClusterImage image, DescribedMirrorTopic described, MetadataResponseTopic there) {
+    return there.partitions().stream()
+        .map(
+            each -> {
+              int index = each.partitionIndex();
+              return image
+                  .mirrors()
+                  .partition(described.topicId(), index)
+                  .map(MirroredPartition::toBuilder)
+                  .orElseGet(MirroredPartition::builder)
+                  .sourceEpoch(each.leaderEpoch())
+                  .endOffset(index < described.ends().size() ? described.ends().get(index) : 0)
+                  .commits(List.of())
+                  .build();
+            })
+        .toList();
+  }
+}

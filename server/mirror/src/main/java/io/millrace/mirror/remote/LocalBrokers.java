@@ -1,0 +1,63 @@
+package io.millrace.mirror.remote;
+
+import io.millrace.broker.BrokerServices;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.MetadataResponse;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// This cluster, reached with the rights of a node.
+public final class LocalBrokers implements Brokers {
+  private final BrokerServices broker;
+  private volatile @Nullable Seen seen;
+
+  private record Seen(long offset, ClusterView view) {}
+
+  public LocalBrokers(BrokerServices broker) {
+    this.broker = broker;
+  }
+
+  @Override
+  public ClusterView view() throws IOException, InterruptedException {
+    Seen last = seen;
+    return last != null && last.offset == broker.metadata().committed().offset()
+        ? last.view
+        : refresh();
+  }
+
+  @Override
+  public ClusterView refresh() throws IOException, InterruptedException {
+    long offset = broker.metadata().inForce().offset();
+    int self = broker.node().id();
+    ClusterView view =
+        ClusterView.of(
+            call(
+                self,
+                ApiKey.METADATA,
+                ClusterView.VERSION,
+                ClusterView.REQUEST,
+                MetadataResponse.class),
+            each -> each.nodeId() == self);
+    seen = new Seen(offset, view);
+    return view;
+  }
+
+  @Override
+  public int version(int id, ApiKey api, int newest) {
+    return newest;
+  }
+
+  @Override
+  public ApiMessage send(int id, ApiKey api, short version, ApiMessage request)
+      throws IOException, InterruptedException {
+    return broker
+        .brokers()
+        .send(id, api, version, request, broker.node().host().clock().deadlineIn(TIMEOUT));
+  }
+
+  @Override
+  public String toString() {
+    return "this cluster";
+  }
+}

@@ -1,0 +1,152 @@
+package io.millrace.mirror.sync;
+
+import io.millrace.metadata.mirror.MirrorState;
+import io.millrace.metadata.record.MirrorProgressRecord;
+import io.millrace.metadata.record.MirrorRecord;
+import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.mirror.remote.GroupQueries;
+import io.millrace.mirror.remote.LogQueries;
+import io.millrace.mirror.remote.Source;
+import io.millrace.mirror.state.MirrorServices;
+import io.millrace.mirror.state.MirrorStore;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ProbeMirrorResponse.ProbedPartition;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/// Copies the offsets of groups, and records the mirror's progress.
+///
+/// A round reads the offsets, *then* the [SettledTime], *then* the ends of the source's logs. It
+/// takes effect when the last stable offsets here have passed those ends. So no offset is beyond
+/// the copy, and none stands for output that the copy lacks.
+final class Rounds {
+  /// Without transactions, the progress only gives a new leader its lag.
+  private static final long PROGRESS_INTERVAL_MS = 30_000;
+
+  private static final long STUCK_MS = 60_000;
+
+  private final MirrorServices services;
+  private final String name;
+  private final OffsetTrends trends = new OffsetTrends();
+  private @Nullable Round pending;
+  private volatile long appliedMs = -1;
+
+  private record Round(
+      long metadataOffset,
+      long startedMs,
+      GroupOffsets offsets,
+      long settledMs,
+      SortedMap<TopicPartition, Long> ends) {}
+
+  Rounds(MirrorServices services, String name) {
+    this.services = services;
+    this.name = name;
+  }
+
+  /// The age of the last offsets that were copied; -1 before the first.
+  long ageMs() {
+    return appliedMs < 0 ? -1 : Math.max(0, services.clock().wallMs() - appliedMs);
+  }
+
+  /// Begins a round if none is pending, and finishes it if it can.
+  void advance() throws IOException, InterruptedException {
+    if (pending != null && !tryFinish(pending)) {
+      return;
+    }
+    if (!mirroring().isEmpty()) {
+      Round round = begin();
+      pending = round;
+      services.clock().sleep(Duration.ofMillis(50));
+      var _ = tryFinish(round);
+    }
+  }
+
+  private List<MirroredTopicRecord> mirroring() {
+    return services.store().topics(name, MirrorState.MIRRORING::equals);
+  }
+
+  private Round begin() throws IOException, InterruptedException {
+    Source source = services.sources().of(name);
+    MirrorRecord mirror = services.store().mirror(name);
+    long startedMs = services.clock().wallMs();
+    GroupOffsets offsets = GroupOffsets.read(source, mirror, mirroring(), false);
+    long settledMs = new SettledTime(source, services.clock()).await();
+    // Those transactions may have written to partitions that are new.
+    new TopicSync(services, mirror, source).run(false);
+    long metadataOffset = services.image().offset();
+    return new Round(
+        metadataOffset,
+        startedMs,
+        offsets,
+        settledMs,
+        new LogQueries(source).ends(MirrorStore.partitions(mirroring())));
+  }
+
+  private boolean tryFinish(Round round) throws IOException, InterruptedException {
+    List<MirroredTopicRecord> covered =
+        mirroring().stream().filter(each -> each.sinceOffset() <= round.metadataOffset).toList();
+    long ageMs = services.clock().wallMs() - round.startedMs;
+    if (!new HashSet<>(MirrorStore.partitions(covered)).containsAll(round.ends.keySet())) {
+      pending = null; // A topic has changed its state.
+      return true;
+    }
+    Probe probe = Probe.of(services, name);
+    for (Map.Entry<TopicPartition, Long> end : round.ends.entrySet()) {
+      ProbedPartition copy = probe.get(end.getKey());
+      if (copy.lastStableOffset() < end.getValue()) {
+        // After a truncation at the source, the end of this round may never be reached.
+        if (copy.endOffset() < end.getValue()
+            && new LogQueries(services.sources().of(name)).end(end.getKey()) < end.getValue()) {
+          pending = null;
+        }
+        if (ageMs > STUCK_MS) {
+          throw new IOException(
+              "%s is stable up to offset %d, and they wait for %d"
+                  .formatted(end.getKey(), copy.lastStableOffset(), end.getValue()));
+        }
+        return false;
+      }
+    }
+    pending = null;
+    record(round, probe);
+    commit(round);
+    return true;
+  }
+
+  private void record(Round round, Probe probe) throws IOException, InterruptedException {
+    MirrorProgressRecord last = services.image().mirrors().progressOf(name);
+    boolean hasTransactions =
+        round.settledMs >= 0
+            && probe.partitions().values().stream().anyMatch(ProbedPartition::hasTransactions);
+    if (hasTransactions
+        || Math.abs(round.startedMs - last.completeMs()) > PROGRESS_INTERVAL_MS
+        || mirroring().stream().anyMatch(each -> each.sinceOffset() > last.metadataOffset())) {
+      services
+          .store()
+          .write(
+              List.of(
+                  last.toBuilder()
+                      .metadataOffset(round.metadataOffset)
+                      .completeMs(round.startedMs)
+                      .settledMs(Math.max(round.settledMs, last.settledMs()))
+                      .build()));
+    }
+  }
+
+  private void commit(Round round) throws IOException, InterruptedException {
+    // A failover that has begun before the progress was recorded cuts at the earlier one.
+    round.ends.keySet().retainAll(new HashSet<>(MirrorStore.partitions(mirroring())));
+    round.offsets.commit(services.local(), round.ends, trends);
+    appliedMs = round.startedMs;
+    for (var owed : trends.endRound().entrySet()) {
+      if (!services.store().mirror(name).isReadOnly()) {
+        new GroupQueries(services.sources().of(name)).commit(owed.getKey(), owed.getValue());
+      }
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.millrace.mirror.sync;
+
+import io.millrace.metadata.mirror.MirrorState;
+import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
+import io.millrace.mirror.state.MirrorServices;
+import io.millrace.mirror.state.MirrorStore;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ProbeMirrorResponse.ProbedPartition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Ends the state [MirrorState#TRUNCATING]. Until all in-sync replicas have truncated, one that
+/// becomes leader must still find the order to do so.
+public record Truncations(MirrorServices services, String mirror) {
+  /// Returns the record that begins the truncation of a topic, if it needs one, and leads to
+  /// `next`.
+  public static MirroredTopicRecord leadingTo(
+      MirrorState next, MirroredTopicRecord topic, List<MirroredPartition> partitions) {
+    boolean truncates = partitions.stream().anyMatch(each -> each.truncateTo() >= 0);
+    return MirrorStore.in(
+        truncates ? MirrorState.TRUNCATING : next,
+        topic.toBuilder().partitions(partitions).nextState(next.code()).build());
+  }
+
+  /// Moves the topics on whose truncation is done. Throws if one is left.
+  public void finish() throws IOException, InterruptedException {
+    List<MirroredTopicRecord> topics =
+        services.store().topics(mirror, MirrorState.TRUNCATING::equals);
+    if (topics.isEmpty()) {
+      return;
+    }
+    Probe probe = Probe.of(services, mirror);
+    List<MirroredTopicRecord> done = new ArrayList<>();
+    List<TopicPartition> waiting = new ArrayList<>();
+    for (MirroredTopicRecord topic : topics) {
+      List<TopicPartition> own =
+          MirrorStore.partitions(List.of(topic)).stream()
+              .filter(
+                  name ->
+                      !isDone(
+                          topic.partitions().get(name.partition()), probe.partitions().get(name)))
+              .toList();
+      waiting.addAll(own);
+      if (own.isEmpty()) {
+        done.add(
+            topic.toBuilder()
+                .state(topic.nextState())
+                .partitions(
+                    topic.partitions().stream()
+                        .map(each -> each.toBuilder().truncateTo(-1).build())
+                        .toList())
+                .build());
+      }
+    }
+    services.store().write(done);
+    if (!waiting.isEmpty()) {
+      throw new IOException(
+          "the replicas of "
+              + waiting.getFirst()
+              + " have not truncated their logs yet. The cluster continues by itself");
+    }
+  }
+
+  private static boolean isDone(MirroredPartition wanted, @Nullable ProbedPartition probed) {
+    return wanted.truncateTo() < 0 || (probed != null && probed.isAgreed());
+  }
+}
