@@ -207,6 +207,9 @@ for (const { topic, format, first, breaking, second, ids, problem } of [
 }
 
 // A quota is set and removed.
+await open('Mirrors');
+await page.getByText('This cluster has no mirrors.').waitFor();
+
 await open('Quotas');
 await fill('Client ID', 'loader');
 await fill('Limit', '1000000');

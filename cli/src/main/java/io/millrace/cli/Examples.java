@@ -77,6 +77,16 @@ final class Examples {
       millrace cluster drain 4
       millrace cluster remove-voter 3
       millrace cluster remove 4
+      millrace mirror check --from kafka1:9092
+      millrace mirror add old --from kafka1:9092 --exclude-topics scratch
+      millrace mirror status
+      millrace mirror verify old --topics orders
+      millrace mirror pause old
+      millrace mirror resume old
+      millrace mirror promote old
+      millrace mirror failover east --yes
+      millrace mirror reverse west --from west1:9092
+      millrace mirror remove old
       millrace backup status
       millrace backup verify --from s3://my-bucket/logs --data
       millrace backup skip-lost --topic orders

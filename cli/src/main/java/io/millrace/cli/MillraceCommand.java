@@ -10,6 +10,7 @@ import io.millrace.cli.completion.Completion;
 import io.millrace.cli.config.ConfigCommand;
 import io.millrace.cli.console.ConsoleCommand;
 import io.millrace.cli.group.GroupCommand;
+import io.millrace.cli.mirror.MirrorCommand;
 import io.millrace.cli.record.Consume;
 import io.millrace.cli.record.Copy;
 import io.millrace.cli.record.Find;
@@ -73,6 +74,7 @@ final class MillraceCommand implements Callable<Integer> {
           new Listed("console", Summary.CONSOLE, ConsoleCommand.class),
           new Listed("completion", Summary.COMPLETION, Completion.class),
           new Listed("cluster", Summary.CLUSTER, ClusterCommand.class),
+          new Listed("mirror", Summary.MIRROR, MirrorCommand.class),
           new Listed("backup", Summary.BACKUP, BackupCommand.class),
           new Listed("restore", Summary.RESTORE, RestoreCommand.class),
           new Listed("log", Summary.LOG, LogCommand.class),
@@ -128,6 +130,7 @@ final class MillraceCommand implements Callable<Integer> {
   private static void addSubcommands(CommandLine to) {
     switch (to.getCommand()) {
       case ClusterCommand _ -> ClusterCommand.addSubcommands(to);
+      case MirrorCommand _ -> MirrorCommand.addSubcommands(to);
       case BackupCommand _ -> BackupCommand.addSubcommands(to);
       case LogCommand _ -> LogCommand.addSubcommands(to);
       case TopicCommand _ -> TopicCommand.addSubcommands(to);

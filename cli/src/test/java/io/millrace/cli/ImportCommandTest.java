@@ -67,8 +67,8 @@ final class ImportCommandTest {
   }
 
   @Test
-  void aKafkaWithZooKeeperIsSentToMirrorMaker() throws Exception {
+  void aKafkaWithZooKeeperIsSentToTheMirror() throws Exception {
     assertThat(mistake(kafka("zk", "version=0\nbroker.id=1\ncluster.id=c\n")))
-        .contains("If it uses ZooKeeper", "MirrorMaker");
+        .contains("If it uses ZooKeeper", "millrace mirror");
   }
 }

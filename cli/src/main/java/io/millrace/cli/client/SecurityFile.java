@@ -68,6 +68,15 @@ public final class SecurityFile {
 
   /// The settings of a file with their variables replaced; none without a file.
   public static Map<String, String> settings(@Nullable String file) {
+    Map<String, String> settings = new TreeMap<>(unresolved(file));
+    ConfigProviders providers = new ConfigProviders(settings, new UserFiles());
+    settings.replaceAll(
+        (name, value) -> USED.matcher(name).matches() ? resolve(providers, name, value) : value);
+    return settings;
+  }
+
+  /// Likewise, with their variables as they are.
+  public static Map<String, String> unresolved(@Nullable String file) {
     if (file == null || file.isEmpty()) {
       return Map.of();
     }
@@ -85,9 +94,7 @@ public final class SecurityFile {
       settings.put(name, properties.getProperty(name));
     }
     checkProtocolName(settings);
-    ConfigProviders providers = new ConfigProviders(settings, new UserFiles());
-    settings.replaceAll(
-        (name, value) -> USED.matcher(name).matches() ? resolve(providers, name, value) : value);
+
     return settings;
   }
 

@@ -136,7 +136,7 @@ public final class ImportCommand implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     new IOException(
-                        "%s has no %s, which names the topics: give the metadata.log.dir of this Kafka with another --from. If it uses ZooKeeper, or its controllers are on other machines, copy the topics with MirrorMaker instead"
+                        "%s has no %s, which names the topics: give the metadata.log.dir of this Kafka with another --from. If it uses ZooKeeper, or its controllers are on other machines, copy the topics with 'millrace mirror' instead"
                             .formatted(sources.getFirst().path(), LocalMetadataLog.PARTITION)));
     LogInspection.State state = controller.inspection().state();
     if (state.nodeId() < 0) {
@@ -181,7 +181,7 @@ public final class ImportCommand implements Callable<Integer> {
     List<TopicPartition> incomplete = metadata.incompleteOn(nodeId);
     if (!incomplete.isEmpty()) {
       throw new IOException(
-          "node %d has no complete replica of %d partitions, such as %s: move all partitions to it first (kafka-reassign-partitions), or copy the topics with MirrorMaker"
+          "node %d has no complete replica of %d partitions, such as %s: move all partitions to it first (kafka-reassign-partitions), or copy the topics with 'millrace mirror'"
               .formatted(nodeId, incomplete.size(), incomplete.getFirst()));
     }
     Map<TopicPartition, Path> logs = new TreeMap<>();

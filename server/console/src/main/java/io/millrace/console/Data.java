@@ -31,6 +31,7 @@ final class Data {
           TopicPages.settings(cluster, SettingsOf.BROKER, given.text("node"), lines);
       case "nodes" -> ClusterPages.list(cluster, lines);
       case "lacking" -> ClusterPages.unhealthy(cluster, lines);
+      case "mirrors" -> MirrorPages.list(cluster, lines);
       case "moves" -> MovePages.list(cluster, lines);
       case "users" -> AccessPages.users(cluster, lines);
       case "rules" -> AccessPages.acls(cluster, lines);

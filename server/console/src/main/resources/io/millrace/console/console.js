@@ -5,6 +5,7 @@ import { attempt, element, main, say, showCommand } from './dom.js';
 import { showGroup } from './group.js';
 import { showGroups } from './groups.js';
 import { showNode } from './node.js';
+import { showMirrors } from './mirrors.js';
 import { showNodes } from './nodes.js';
 import { showOverview } from './overview.js';
 import { showQuotas } from './quotas.js';
@@ -50,6 +51,7 @@ async function render(page, name, tab) {
     case 'schemas': return showSchemas();
     case 'schema': return showSchema(subject);
     case 'nodes': return showNodes();
+    case 'mirrors': return showMirrors();
     case 'node': return showNode(subject);
     case 'access': return showAccess();
     case 'quotas': return showQuotas();

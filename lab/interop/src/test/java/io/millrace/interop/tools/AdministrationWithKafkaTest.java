@@ -208,6 +208,20 @@ final class AdministrationWithKafkaTest {
     assertThat(admin.topics().whyDeletionIsFinal()).isPresent();
     assertThat(admin.topics().listDeleted()).isEmpty();
     assertThat(refusal("topic undelete purged")).contains("keeps no deleted topics");
+    for (String command :
+        List.of(
+            "check --from 127.0.0.1:1",
+            "add m --from 127.0.0.1:1",
+            "reverse m --from 127.0.0.1:1",
+            "status",
+            "verify m",
+            "pause m",
+            "resume m",
+            "promote m",
+            "failover m --yes",
+            "remove m")) {
+      assertThat(refusal("mirror " + command)).contains("has no mirrors");
+    }
     assertThat(refusal("backup status")).contains("has no object store");
     assertThat(refusal("backup verify")).contains("has no backup");
     assertThat(refusal("backup skip-lost")).contains("cannot skip lost records");

@@ -441,6 +441,10 @@ public final class ClusterOperations {
     return new BackupOperations(this, cluster);
   }
 
+  public MirrorOperations mirrors() {
+    return new MirrorOperations(this);
+  }
+
   /// Sends a request of Millrace's own to any broker. Empty if that does not know the API.
   Optional<ApiMessage> trySend(ApiKey api, ApiMessage request, Duration timeout)
       throws IOException {

@@ -1,0 +1,5 @@
+/// `millrace mirror`
+@NullMarked
+package io.millrace.cli.mirror;
+
+import org.jspecify.annotations.NullMarked;
