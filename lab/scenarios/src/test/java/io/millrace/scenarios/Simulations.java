@@ -5,6 +5,7 @@ import io.millrace.scenarios.broker.SimulatedGroupsRun;
 import io.millrace.scenarios.broker.SimulatedTransactionsRun;
 import io.millrace.scenarios.cluster.SimulatedClusterRun;
 import io.millrace.scenarios.cluster.SimulatedTieringRun;
+import io.millrace.scenarios.mirror.MirrorRun;
 import io.millrace.scenarios.queue.SimulatedQueuesRun;
 import io.millrace.scenarios.swarm.SwarmRun;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.function.LongFunction;
 /// The simulations whose seeds `build/test seeds` searches.
 enum Simulations {
   SWARM(SwarmRun.class, SwarmRun::run, 30),
+  MIRROR(MirrorRun.class, MirrorRun::run, 5),
   CLUSTER(SimulatedClusterRun.class, SimulatedClusterRun::run, 10),
   TIERING(SimulatedTieringRun.class, SimulatedTieringRun::run, 5),
   QUEUES(SimulatedQueuesRun.class, SimulatedQueuesRun::run, 10),

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 
 /// The settings with which background work that takes minutes happens within a run.
-final class BrokerDefaults {
+public final class BrokerDefaults {
   private BrokerDefaults() {}
 
-  static Map<String, String> of(Site.Shape shape) {
+  public static Map<String, String> forReplicas(int count) {
     Map<String, String> settings = ProductGroup.brokerSettings();
-    String replicas = Integer.toString(shape.replicas());
-    String inSync = Integer.toString(Math.min(shape.replicas(), 2));
+    String replicas = Integer.toString(count);
+    String inSync = Integer.toString(Math.min(count, 2));
     settings.put("default.replication.factor", replicas);
     settings.put("min.insync.replicas", inSync);
     for (String topic :

@@ -100,7 +100,7 @@ final class World {
 
   /// Returns a new cluster with the settings of all features. It is not started yet.
   Site build(Site.Shape shape) {
-    Map<String, String> settings = BrokerDefaults.of(shape);
+    Map<String, String> settings = BrokerDefaults.forReplicas(shape.replicas());
     features.forEach(each -> each.configure(settings));
     return build(shape, settings);
   }

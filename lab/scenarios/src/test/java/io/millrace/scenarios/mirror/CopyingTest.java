@@ -1,0 +1,422 @@
+package io.millrace.scenarios.mirror;
+
+import static io.millrace.scenarios.mirror.MirrorSite.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.broker.fixture.ClientWire;
+import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.metadata.Acl;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.mirror.Mirrors;
+import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.protocol.message.AlterClientQuotasRequest;
+import io.millrace.protocol.message.AlterClientQuotasResponse;
+import io.millrace.protocol.message.AlterMirrorRequest;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ApiVersionsResponse;
+import io.millrace.protocol.message.CreateAclsRequest;
+import io.millrace.protocol.message.CreateAclsResponse;
+import io.millrace.protocol.message.DeleteAclsRequest;
+import io.millrace.protocol.message.DeleteAclsResponse;
+import io.millrace.protocol.message.RestoreClusterRequest;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// What a mirror copies, and what it does with what it cannot copy.
+final class CopyingTest extends TwoSites {
+  @Test
+  void recordsKeepTheirOffsetsEpochsAndTopicId() {
+    start(new MirrorSite(simulation, "east", 1), new MirrorSite(simulation, "west", 3));
+    mirror();
+    east.losePower();
+    east.write("a", "z");
+    west.losePower();
+    east.write("a", "last");
+    west.awaitCopied();
+
+    assertThat(west.records("a")).hasSize(4).isEqualTo(east.records("a"));
+    assertThat(west.differences("a")).isEmpty();
+    assertThat(west.status("a").topicId())
+        .isEqualTo(east.cluster.image().topic("a").orElseThrow().id());
+    assertThat(west.status("a").lagOffsets()).isZero();
+    assertThat(west.cluster.image().partition(A).orElseThrow().leaderEpoch())
+        .isGreaterThanOrEqualTo(10_000);
+    ClusterImage image = west.cluster.image();
+    assertThat(ClusterImage.of(image.offset(), image.epoch(), image.toRecords()).mirrors())
+        .isEqualTo(image.mirrors());
+  }
+
+  @Test
+  void newTopicsPartitionsAndSettingsFollow() {
+    start(
+        new MirrorSite(simulation, "east", 1, "log.retention.ms", "-1"),
+        new MirrorSite(simulation, "west", 1));
+    east.set("a", "segment.ms", "7000000", "min.insync.replicas", "1");
+    assertThat(west.order(command("add", east).excludedTopics(List.of("tmp*"))))
+        .contains("'a' is copied without min.insync.replicas=1");
+    west.set("a", "segment.ms", "8000000");
+    east.set("a", "max.message.bytes", "5000");
+    east.create("b", 2);
+    east.create("tmp1", 1);
+    east.run(client -> client.admin().topics().grow("a", 3));
+    pass(7);
+
+    assertThat(west.status().topics())
+        .extracting(each -> each.name() + each.ends())
+        .containsExactly("a[2, 0, 0]", "b[0, 0]");
+    assertThat(west.cluster.image().config(ConfigResource.topic("a")))
+        .isEqualTo(
+            Map.of("retention.ms", "-1", "segment.ms", "8000000", "max.message.bytes", "5000"));
+    assertThatThrownBy(() -> west.run(client -> client.admin().topics().grow("a", 4)))
+        .hasMessageContaining("is mirrored");
+    assertThatThrownBy(() -> west.run(client -> client.admin().topics().trim(Map.of(A, 1L))))
+        .hasCauseInstanceOf(ClientException.Refused.class);
+  }
+
+  @Test
+  void checkChangesNothingAndNamesWhatStaysBehind() {
+    start();
+    east.create("both", 1);
+    west.create("both", 1);
+    east.commit("readers", A, 1);
+    east.run(client -> client.admin().users().set("ann", "a long secret"));
+    openTransaction();
+
+    assertThat(west.order(command("check", east)))
+        .contains(
+            "1 topic with 1 partition will be copied: a",
+            "another topic 'both'",
+            "copied: readers",
+            "User 'ann' is missing",
+            "after it: open",
+            "will take 1 MB");
+    assertThat(west.cluster.image().mirrors()).isEqualTo(Mirrors.NONE);
+    assertThatThrownBy(() -> west.order(command("add", west)))
+        .hasMessageContaining("has the id of this cluster");
+  }
+
+  @Test
+  void anEmptiedPartitionKeepsItsOffsets() {
+    start();
+    east.run(client -> client.admin().topics().trim(Map.of(A, 2L)));
+    mirror();
+    west.losePower();
+    west.order(command("promote"));
+    west.write("a", "z");
+
+    assertThat(west.read("a")).containsExactly("2=z");
+    assertThat(start(west)).isEqualTo(2);
+  }
+
+  private static long start(MirrorSite site) {
+    return site.ask(client -> client.offsets().start(List.of(A))).getOrDefault(A, -1L);
+  }
+
+  @Test
+  void theStartOfAnIdlePartitionFollowsOnlyIfAskedAndNeverOvershoots() {
+    start();
+    mirror();
+    east.run(client -> client.admin().topics().trim(Map.of(A, 1L)));
+    pass(2);
+    assertThat(start(west)).isZero();
+
+    west.order(command("add", east).followsStart(true));
+    pass(2);
+    assertThat(start(west)).isEqualTo(1);
+    west.losePower();
+    east.losePower();
+    west.awaitCopied();
+    assertThat(west.read("a")).containsExactly("1=y");
+  }
+
+  @Test
+  void recordsThatTheSourceDeletesFirstAreReported() {
+    start(
+        new MirrorSite(simulation, "east", 1),
+        new MirrorSite(simulation, "west", 3, MirrorSite.store(simulation, "west")));
+    mirror();
+    west.order(command("pause"));
+    east.write("a", "missed", "too", "z");
+    east.run(client -> client.admin().topics().trim(Map.of(A, 4L)));
+    west.order(command("resume"));
+    west.awaitCopied();
+    west.losePower();
+    pass(12);
+
+    assertThat(west.read("a")).containsExactly("0=x", "1=y", "4=z");
+    assertThat(west.status().notes())
+        .anyMatch(each -> each.startsWith("Offsets 2 to 3 of a-0 were deleted"));
+  }
+
+  @Test
+  void aTopicThatIsCreatedAnewHaltsAndKeepsItsRecords() {
+    start();
+    mirror();
+    east.run(client -> client.admin().topics().delete("a"));
+    east.create("a", 1);
+    east.write("a", "1", "2", "3");
+    awaitHalted("a");
+
+    assertThat(west.status("a").problem()).contains("created anew");
+    assertThat(west.read("a")).containsExactly("0=x", "1=y");
+    west.run(client -> client.admin().topics().delete("a"));
+    west.awaitCopied();
+    assertThat(west.read("a")).containsExactly("0=1", "1=2", "2=3");
+  }
+
+  /// Makes the source look like Kafka 2.3: no topic ids, and no divergence in fetches.
+  private static void hideNewVersions(ClientWire.Exchange exchange) {
+    Map<Short, Integer> newest =
+        Map.of(
+            ApiKey.FETCH.id(),
+            11,
+            ApiKey.METADATA.id(),
+            8,
+            ApiKey.PRODUCE.id(),
+            7,
+            ApiKey.OFFSET_FETCH.id(),
+            5,
+            ApiKey.LIST_GROUPS.id(),
+            2,
+            ApiKey.LIST_OFFSETS.id(),
+            5);
+    if (exchange.api() == ApiKey.API_VERSIONS) {
+      exchange.changeAnswer(
+          ApiVersionsResponse.class,
+          all ->
+              all.toBuilder()
+                  .apiKeys(
+                      all.apiKeys().stream()
+                          .filter(each -> each.apiKey() < 45)
+                          .map(
+                              each ->
+                                  each.toBuilder()
+                                      .maxVersion(
+                                          newest
+                                              .getOrDefault(each.apiKey(), (int) each.maxVersion())
+                                              .shortValue())
+                                      .build())
+                          .toList())
+                  .build());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "false, true"})
+  void aTruncationAtTheSourceHaltsUntilTheOperatorAcceptsIt(boolean isOld, boolean isTiered) {
+    start(
+        new MirrorSite(simulation, "east", 1),
+        new MirrorSite(simulation, "west", 3, MirrorSite.store(simulation, "west")));
+    if (isOld) {
+      west.taps.add(CopyingTest::hideNewVersions);
+    }
+    east.commit("readers", A, 1);
+    mirror();
+    if (isTiered) {
+      west.set(
+          "a", "remote.storage.enable", "true", "local.retention.bytes", "0", "segment.ms", "1000");
+    }
+    SimulatedCluster.Copy earlier = east.cluster.copy();
+    east.write("a", "lost", "too");
+    pass(8);
+    west.cutFrom(east);
+    east.cluster.putBack(earlier);
+    east.cluster.node(1).restart();
+    east.write("a", "other", "more");
+    simulation.network().healAll();
+    awaitHalted("a");
+
+    assertThat(west.read("a")).containsExactly("0=x", "1=y", "2=lost", "3=too");
+    assertThat(west.differences("a")).containsExactly("a-0: the records at offset 2 differ");
+    assertThatThrownBy(() -> west.order(command("promote"))).hasMessageContaining("'a' is halted");
+    assertThat(west.order(command("resume").truncates(true)))
+        .contains("Offsets 2 to 3 of a-0 are set aside");
+    west.awaitCopied();
+    west.write("a", "forwarded");
+    west.losePower();
+    assertThat(west.read("a")).containsExactly("0=x", "1=y", "2=other", "3=more", "4=forwarded");
+    assertThat(west.offsets("readers")).isEqualTo(Map.of(A, 1L));
+  }
+
+  @Test
+  void aCompactedTopicThatMayHaveMissedTombstonesIsCopiedAnew() {
+    start();
+    east.set(
+        "a",
+        "cleanup.policy",
+        "compact",
+        "delete.retention.ms",
+        "1000",
+        "segment.ms",
+        "1000",
+        "min.cleanable.dirty.ratio",
+        "0");
+    mirror();
+    west.order(command("pause"));
+    east.run(client -> client.topic("a").send("x", null));
+    for (int i = 0; i < 4; i++) {
+      pass(35);
+      east.write("a", "z" + i);
+    }
+    west.order(command("resume"));
+    awaitHalted("a");
+
+    assertThat(west.order(command("resume").truncates(true))).contains("copied anew");
+    west.awaitCopied();
+    assertThat(west.read("a")).isEqualTo(east.read("a")).doesNotContain("0=x");
+  }
+
+  @Test
+  void aDeletedCopyContinuesWhenItIsUndeleted() {
+    start();
+    mirror();
+    west.run(client -> client.admin().topics().delete("a"));
+    east.write("a", "z");
+    pass(7);
+    assertThat(west.status().problems())
+        .singleElement()
+        .asString()
+        .contains("among the deleted topics");
+    assertThatThrownBy(() -> west.order(command("remove"))).hasMessageContaining("still mirrored");
+
+    west.run(client -> client.admin().topics().undelete("a"));
+    west.awaitCopied();
+    assertThat(west.read("a")).containsExactly("0=x", "1=y", "2=z");
+  }
+
+  @Test
+  void aBackupRestoresOrdinaryTopicsAndNoSecret() {
+    start(
+        new MirrorSite(simulation, "east", 1),
+        new MirrorSite(simulation, "west", 1, MirrorSite.store(simulation, "west")));
+    west.order(
+        command("add", east)
+            .settings(
+                List.of(
+                    AlterMirrorRequest.SourceSetting.builder()
+                        .name("ssl.key.password")
+                        .value("hunter2")
+                        .build())));
+    pass(10);
+    assertThat(west.status().toString() + west.cluster.image()).doesNotContain("hunter2");
+    west.cluster.node(1).crash();
+
+    MirrorSite next = new MirrorSite(simulation, "next", 1, MirrorSite.store(simulation, "west"));
+    next.run(
+        client ->
+            new ClusterOperations(Machinery.of(client))
+                .backup()
+                .restore(
+                    RestoreClusterRequest.builder().url("s3://west/logs").untilMs(-1).build()));
+    next.write("a", "z");
+    assertThat(next.records("a")).extracting(StoredRecord::value).containsExactly("x", "y", "z");
+    assertThat(next.cluster.image().mirrors()).isEqualTo(Mirrors.NONE);
+  }
+
+  private static final String[] WITH_ACLS = {
+    "authorizer.class.name",
+    "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    "super.users",
+    "User:ANONYMOUS"
+  };
+
+  private static void allow(MirrorSite site, String user) {
+    var acl =
+        CreateAclsRequest.AclCreation.builder()
+            .resourceType((byte) 2)
+            .resourceName("a")
+            .resourcePatternType((byte) 3)
+            .principal("User:" + user)
+            .host("*")
+            .operation((byte) 3)
+            .permissionType((byte) 3)
+            .build();
+    var _ =
+        site.call(
+            CreateAclsResponse.class,
+            ApiKey.CREATE_ACLS,
+            2,
+            CreateAclsRequest.builder().creations(List.of(acl)).build());
+  }
+
+  private void changeQuota(boolean isRemoved) {
+    var entry =
+        AlterClientQuotasRequest.EntryData.builder()
+            .entity(
+                List.of(
+                    AlterClientQuotasRequest.EntityData.builder()
+                        .entityType("user")
+                        .entityName("ann")
+                        .build()))
+            .ops(
+                List.of(
+                    AlterClientQuotasRequest.OpData.builder()
+                        .key("producer_byte_rate")
+                        .value(1000)
+                        .remove(isRemoved)
+                        .build()))
+            .build();
+    var _ =
+        east.call(
+            AlterClientQuotasResponse.class,
+            ApiKey.ALTER_CLIENT_QUOTAS,
+            1,
+            AlterClientQuotasRequest.builder().entries(List.of(entry)).build());
+  }
+
+  @Test
+  void onlyCopiedAclsAndQuotasAreRemovedWithTheSources() {
+    start(WITH_ACLS);
+    allow(east, "ann");
+    allow(west, "bob");
+    changeQuota(false);
+    mirror();
+    assertThat(west.cluster.image().accessRules().byId().values())
+        .extracting(Acl::principal)
+        .containsExactlyInAnyOrder("User:ann", "User:bob");
+    assertThat(west.cluster.image().quotas().byOwner())
+        .hasSize(1)
+        .isEqualTo(east.cluster.image().quotas().byOwner());
+
+    byte any = 1;
+    var all =
+        DeleteAclsRequest.DeleteAclsFilter.builder()
+            .resourceTypeFilter(any)
+            .resourceNameFilter(null)
+            .patternTypeFilter(any)
+            .principalFilter(null)
+            .hostFilter(null)
+            .operation(any)
+            .permissionType(any)
+            .build();
+    var _ =
+        east.call(
+            DeleteAclsResponse.class,
+            ApiKey.DELETE_ACLS,
+            2,
+            DeleteAclsRequest.builder().filters(List.of(all)).build());
+    changeQuota(true);
+    pass(7);
+    assertThat(west.cluster.image().accessRules().byId().values())
+        .extracting(Acl::principal)
+        .containsExactly("User:bob");
+    assertThat(west.cluster.image().quotas().byOwner()).isEmpty();
+  }
+
+  @Test
+  void protectedRecordsAreNotCopiedToAnOpenCluster() {
+    start(new MirrorSite(simulation, "east", 1, WITH_ACLS), new MirrorSite(simulation, "west", 1));
+    allow(east, "ann");
+
+    assertThatThrownBy(this::mirror).hasMessageContaining("would let everybody read");
+    assertThat(west.order(command("add", east).skipsAccess(true))).contains("Mirroring 1 topic");
+  }
+}

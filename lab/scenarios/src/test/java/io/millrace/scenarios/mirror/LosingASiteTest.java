@@ -1,0 +1,139 @@
+package io.millrace.scenarios.mirror;
+
+import static io.millrace.scenarios.mirror.MirrorSite.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.broker.fixture.Batches;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FetchResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Failover, and the way back.
+final class LosingASiteTest extends TwoSites {
+  @Test
+  void clientsThatHaveSeenTheLostTailContinue() {
+    start();
+    var _ = produce(east, batch(0, "kept"));
+    mirror();
+    west.cutFrom(east);
+    var _ = produce(east, batch(1, "lost", "too"));
+    assertThat(west.order(command("failover")))
+        .contains("a-0 ends at offset 3, and continues at 1000000003");
+    west.losePower();
+
+    assertThat(fetch(west, 5, -1).errorCode()).isZero();
+    assertThat(fetch(west, 5, 0).divergingEpoch().endOffset()).isEqualTo(3);
+    assertThat(produce(west, batch(3, "new")).errorCode())
+        .isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS.code());
+    assertThat(produce(west, batch(3, "new")).baseOffset()).isEqualTo(1_000_000_003);
+    assertThat(produce(west, batch(9, "early")).errorCode())
+        .isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER.code());
+    assertThat(Batches.values(fetch(west, 5, -1).records())).containsExactly("new");
+  }
+
+  @Test
+  void noTransactionHangs() {
+    start();
+    mirror();
+    openTransaction();
+    east.write("a", "behind");
+    pass(1);
+    east.cluster.node(1).crash();
+
+    assertThat(west.order(command("failover"))).contains("open from offset 2 on are aborted");
+    pass(1);
+    assertThat(west.read("a")).containsExactly("0=x", "1=y", "3=behind");
+  }
+
+  private void transact(String value) {
+    east.run(
+        client ->
+            client
+                .transactions("t")
+                .run(
+                    transaction -> {
+                      for (String topic : List.of("a", "b")) {
+                        var _ = transaction.send(client.topic(topic), "k", value);
+                      }
+                    }));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactionThatOnlyOnePartitionHasIsCutOffOrReported(boolean keepsAll) {
+    start();
+    east.create("b", 1);
+    Uuid slow = east.cluster.image().topic("b").orElseThrow().id();
+    AtomicBoolean isStuck = new AtomicBoolean();
+    west.taps.add(
+        exchange -> {
+          if (exchange.api() == ApiKey.FETCH) {
+            exchange.changeAnswer(
+                FetchResponse.class,
+                all ->
+                    all.toBuilder()
+                        .responses(
+                            all.responses().stream()
+                                .filter(each -> !isStuck.get() || !each.topicId().equals(slow))
+                                .toList())
+                        .build());
+          }
+        });
+    transact("whole");
+    mirror();
+    isStuck.set(true);
+    transact("half");
+    pass(2);
+    east.cluster.node(1).crash();
+
+    assertThat(west.order(command("failover").keepsAll(keepsAll)))
+        .contains(keepsAll ? "may be committed in some partitions" : "to keep transactions whole");
+    pass(1);
+    assertThat(west.read("b")).containsExactly("0=whole");
+    assertThat(west.read("a").getLast()).isEqualTo(keepsAll ? "4=half" : "2=whole");
+  }
+
+  @Test
+  void theOldSiteSetsItsTailAsideAndTakesItsTopicsBack() throws IOException {
+    start();
+    east.commit("readers", A, 1);
+    mirror();
+    assertThatThrownBy(() -> east.order(command("reverse", west)))
+        .hasMessageContaining("has taken over no topic");
+    west.cutFrom(east);
+    east.write("a", "tail");
+    east.commit("readers", A, 3);
+    west.order(command("failover"));
+    west.write("a", "west");
+    simulation.network().healAll();
+
+    assertThat(east.order(command("reverse", west)))
+        .contains("Offsets 2 to 2 of a-0 are set aside");
+    east.order(command("promote"));
+    east.write("a", "east");
+    assertThatThrownBy(() -> east.order(command("reverse", west)))
+        .hasMessageContaining("has taken over no topic");
+    west.order(command("reverse", east));
+    west.awaitCopied();
+
+    assertThat(west.read("a"))
+        .containsExactly("0=x", "1=y", "1000000002=west", "1000000003=east")
+        .isEqualTo(east.read("a"));
+    assertThat(east.offsets("readers")).isEqualTo(Map.of(A, 1L));
+    assertThat(east.cluster.node(1).host().disk().list(Path.of("/data")))
+        .anyMatch(each -> each.endsWith("-truncated"));
+    assertThat(
+            west.cluster.image().producerIds().next() - east.cluster.image().producerIds().next())
+        .isGreaterThan(1L << 46);
+  }
+}

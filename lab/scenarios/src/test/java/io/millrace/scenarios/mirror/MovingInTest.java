@@ -1,0 +1,231 @@
+package io.millrace.scenarios.mirror;
+
+import static io.millrace.scenarios.mirror.MirrorSite.command;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.millrace.broker.fixture.ClientWire.Tap;
+import io.millrace.broker.fixture.ClusterFixture;
+import io.millrace.broker.fixture.ProductClients;
+import io.millrace.broker.fixture.SimulatedProgram;
+import io.millrace.client.Client;
+import io.millrace.client.Subscription;
+import io.millrace.metadata.mirror.MirrorState;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
+import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FetchResponse.PartitionData;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Clients move one by one, and then their topics.
+final class MovingInTest extends TwoSites {
+  @Test
+  void aRetryStaysADuplicateWhereverItArrives() {
+    start();
+    mirror();
+    assertThat(produce(east, batch(0, "first")).baseOffset()).isEqualTo(2);
+    assertThat(produce(west, batch(0, "first")).baseOffset()).isEqualTo(2);
+    assertThat(produce(west, batch(1, "second")).baseOffset()).isEqualTo(3);
+    assertThat(west.read("a")).hasSize(4).isEqualTo(east.read("a"));
+
+    west.order(command("promote"));
+    assertThat(produce(west, batch(1, "second")).baseOffset()).isEqualTo(3);
+    assertThat(produce(west, batch(3, "early")).errorCode())
+        .isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER.code());
+    assertThat(produce(west, batch(2, "third")).baseOffset()).isEqualTo(4);
+    assertThat(east.read("a")).hasSize(4);
+  }
+
+  @Test
+  void transactionsAndReadOnlyMirrorsAreRefusedWithTheWayOut() {
+    start();
+    mirror();
+    ClusterFixture.Action transact =
+        client ->
+            client
+                .transactions("t")
+                .run(
+                    transaction -> {
+                      var _ = transaction.send(client.topic("a"), "k", "z");
+                    });
+    assertThatThrownBy(() -> west.run(transact))
+        .hasStackTraceContaining("transactions cannot be forwarded");
+    west.order(command("add", east).isReadOnly(true));
+    assertThatThrownBy(() -> west.write("a", "z")).hasMessageContaining("read-only");
+
+    west.order(command("promote"));
+    west.order(command("remove"));
+    west.run(transact);
+    pass(1);
+    assertThat(west.read("a")).containsExactly("0=x", "1=y", "2=z");
+  }
+
+  private SimulatedProgram member(MirrorSite site, Tap protocol, List<String> seen) {
+    var program =
+        new SimulatedProgram(
+            simulation,
+            "member-" + site.name,
+            (host, stopped) -> {
+              try (Client client = site.connect(host, protocol);
+                  Subscription _ =
+                      client
+                          .topic("a")
+                          .consume("readers")
+                          .start(record -> seen.add(site.name + " " + record.value()))) {
+                while (!stopped.getAsBoolean()) {
+                  host.clock().sleep(Duration.ofMillis(100));
+                }
+              }
+            });
+    program.start();
+    pass(4);
+    return program;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGroupWaitsForItsLastMemberAtTheSourceAndCanGoBack(boolean isClassic) {
+    start();
+    mirror();
+    Tap protocol = isClassic ? ProductClients.CLASSIC_GROUPS : ProductClients.NEWEST;
+    List<String> seen = new ArrayList<>();
+    SimulatedProgram old = member(east, protocol, seen);
+    SimulatedProgram moved = member(west, protocol, seen);
+    assertThatThrownBy(() -> west.order(command("promote")))
+        .hasMessageContaining("group 'readers' has members");
+    east.write("a", "z");
+    west.await("it is read", () -> seen.contains("east z"));
+    old.stop();
+    west.await("it has left", () -> SimulatedProgram.haveEnded(List.of(old)));
+    east.write("a", "moved");
+    west.await("it is read", () -> seen.contains("west moved"));
+    moved.stop();
+    pass(3);
+    east.write("a", "back");
+    old.start();
+    pass(4);
+
+    assertThat(seen).containsExactly("east x", "east y", "east z", "west moved", "east back");
+  }
+
+  @Test
+  void offsetsFollowARewindAndNeverPassTheStableCopy() {
+    start();
+    east.commit("readers", A, 2);
+    east.commit("beyond", A, 1000);
+    east.run(client -> client.admin().queues().seek("workers", Map.of(A, 1L)));
+    mirror();
+    assertThat(west.offsets("beyond")).isEqualTo(Map.of(A, 2L));
+    assertThat(
+            west.<Map<TopicPartition, Long>>ask(
+                client -> client.admin().queues().offsets("workers")))
+        .isEqualTo(Map.of(A, 1L));
+    east.commit("readers", A, 1);
+    pass(3);
+    assertThat(west.offsets("readers")).isEqualTo(Map.of(A, 1L));
+
+    openTransaction();
+    east.commit("readers", A, 3);
+    pass(5);
+    assertThat(west.offsets("readers")).isEqualTo(Map.of(A, 1L));
+    assertThat(west.status().groupsAgeMs()).isGreaterThan(5_000);
+    assertThatThrownBy(() -> west.order(command("promote")))
+        .hasMessageContaining("a-0 has an open transaction from offset 2");
+  }
+
+  @Test
+  void aMemberThatHasJoinedAtTheSourceIsToldToJoinAgain() {
+    start();
+    east.commit("readers", A, 1);
+    mirror();
+    var beat =
+        ConsumerGroupHeartbeatRequest.builder()
+            .groupId("readers")
+            .memberId("stranger")
+            .memberEpoch(5)
+            .build();
+
+    assertThat(
+            west.call(
+                    ConsumerGroupHeartbeatResponse.class, ApiKey.CONSUMER_GROUP_HEARTBEAT, 1, beat)
+                .errorCode())
+        .isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID.code());
+  }
+
+  @Test
+  void aConsumerThatIsAheadOfTheCopyWaits() {
+    start();
+    mirror();
+
+    PartitionData ahead = fetch(west, 10, 5);
+    assertThat(ahead.errorCode()).isZero();
+    assertThat(ahead.divergingEpoch().epoch()).isEqualTo(-1);
+  }
+
+  @Test
+  void aWriterAtTheSourceBlocksThePromotionOrIsFoundAfterIt() {
+    start();
+    mirror();
+    var writer =
+        new SimulatedProgram(
+            simulation,
+            "writer",
+            (host, stopped) -> {
+              try (Client client = east.connect(host)) {
+                while (!stopped.getAsBoolean()) {
+                  client.topic("a").send("k", "v");
+                  host.clock().sleep(Duration.ofMillis(700));
+                }
+              }
+            });
+    writer.start();
+    pass(1);
+    assertThatThrownBy(() -> west.order(command("promote")))
+        .hasMessageContaining("a client still writes to a-0");
+    assertThat(west.status("a").state()).isEqualTo("mirroring");
+
+    writer.stop();
+    west.order(command("promote"));
+    east.write("a", "late");
+    pass(7);
+    assertThat(west.status().problems())
+        .singleElement()
+        .asString()
+        .contains("a-0 was written at the source after its promotion");
+  }
+
+  @Test
+  void aPromotionWhoseBrokerDiesIsRolledBack() {
+    start();
+    mirror();
+    west.operator
+        .tasks()
+        .start(
+            "promote",
+            () -> {
+              var _ =
+                  catchThrowable(
+                      () ->
+                          MirrorSite.mirrors(west.connect(west.operator))
+                              .alter(command("promote").build(), _ -> {}));
+            });
+    simulation.runUntil(
+        () ->
+            west.cluster.image().mirrors().topics().values().stream()
+                .anyMatch(MirrorState.PROMOTING::isOf),
+        MirrorSite.LIMIT);
+    west.losePower();
+
+    west.write("a", "z");
+    assertThat(east.read("a")).containsExactly("0=x", "1=y", "2=z");
+  }
+}
