@@ -15,6 +15,7 @@ import io.millrace.protocol.MalformedMessageException;
 import io.millrace.security.tls.NotTlsException;
 import io.millrace.security.tls.TlsException;
 import io.millrace.storage.file.BufferPool;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -234,7 +235,12 @@ public final class ClientConnection {
     frames.limit(
         login.awaitsBareMessage() ? 0 : FrameReader.MIN_REQUEST,
         login.maxRequestBytes(maxRequestBytes));
-    return frames.next();
+    try {
+      return frames.next();
+    } catch (EOFException e) {
+      LOG.debug("The connection from {} ended: {}", remote(), e.toString());
+      return null; // The whole requests before it are answered all the same.
+    }
   }
 
   private boolean answer(ByteBuffer frame) throws IOException, InterruptedException {
