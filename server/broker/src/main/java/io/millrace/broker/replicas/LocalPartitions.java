@@ -100,6 +100,10 @@ public final class LocalPartitions implements ImageListener {
     if (!hasTidied && delta.after().broker(brokerId).filter(Broker::isActive).isPresent()) {
       hasTidied = true;
       try {
+        storage
+            .directories()
+            .forgetMissing(
+                name -> image.partition(name).filter(each -> !each.isOn(brokerId)).isPresent());
         storage.directories().setAsideStrays(name -> isKnown(delta.after(), name));
       } catch (IOException e) {
         LOG.error("Cannot set aside stray logs: {}", e.getMessage());

@@ -434,6 +434,14 @@ public final class LogDirectories implements Closeable {
     }
   }
 
+  /// Forgets the logs that were deleted just before a crash, and so are still in a checkpoint. If
+  /// such a replica came back, its records would count as lost.
+  public void forgetMissing(Predicate<TopicPartition> isUnassigned) throws IOException {
+    for (LogDirectory directory : online()) {
+      directory.forgetMissing(isUnassigned);
+    }
+  }
+
   /// Closes all directories cleanly, each as far as it still works.
   @Override
   public void close() throws IOException {

@@ -503,6 +503,15 @@ public final class LogDirectory implements Closeable {
     return List.copyOf(logs.values());
   }
 
+  /// See [LogDirectories#forgetMissing].
+  void forgetMissing(Predicate<TopicPartition> isUnassigned) throws IOException {
+    for (TopicPartition partition : checkpoints.unopened()) {
+      if (isUnassigned.test(partition) && !has(partition)) {
+        checkpoints.noteGone(partition);
+      }
+    }
+  }
+
   /// Deletes a log. Its directory is renamed at once, and its files are removed in the background.
   public void deleteLog(TopicPartition partition) throws IOException {
     home.failure().throwIfHappened();
