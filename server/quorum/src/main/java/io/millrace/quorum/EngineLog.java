@@ -41,8 +41,8 @@ final class EngineLog {
 
   private static final Pattern CLOSED = Pattern.compile("log_(\\d{1,18})-(\\d{1,18})");
   private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d{1,18})");
-  private static final String SNAPSHOTS = "sm";
-  private static final String RECEIVED = "tmp";
+  static final String SNAPSHOTS = "sm";
+  static final String RECEIVED = "tmp";
 
   private final Disk disk;
   private final Path directory;
@@ -77,6 +77,17 @@ final class EngineLog {
     EngineLog log = new EngineLog(disk, directory, committed);
     log.mendSnapshots();
     return log.mendSegments();
+  }
+
+  /// Reads the entries of a log that was repaired, in order.
+  static List<ByteBuffer> entries(Disk disk, Path directory) throws IOException {
+    EngineLog log = new EngineLog(disk, directory, -1);
+    List<ByteBuffer> entries = new ArrayList<>();
+    for (Segment segment : log.segments()) {
+      ByteBuffer bytes = CheckedFile.readAll(disk, log.current.resolve(segment.name));
+      SegmentScan.of(bytes, segment.last - segment.first + 1, entries::add);
+    }
+    return entries;
   }
 
   private void mendSnapshots() throws IOException {

@@ -51,6 +51,10 @@ public record QuorumSettings(
 
   /// The engine's name for this quorum.
   UUID groupId() {
+    return groupId(clusterId);
+  }
+
+  static UUID groupId(String clusterId) {
     return UUID.nameUUIDFromBytes(
         ("millrace metadata of " + clusterId).getBytes(StandardCharsets.UTF_8));
   }

@@ -3,6 +3,7 @@ package io.millrace.quorum;
 import io.millrace.protocol.record.TornWrite;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,11 @@ record SegmentScan(long entries, int end, Ending ending) {
 
   /// Reads a file to its end, or until it has read `limit` entries.
   static SegmentScan of(ByteBuffer bytes, long limit) {
+    return of(bytes, limit, _ -> {});
+  }
+
+  /// The same, and passes the content of each intact entry to `reader`.
+  static SegmentScan of(ByteBuffer bytes, long limit, Consumer<ByteBuffer> reader) {
     int matching = 0;
     while (matching < Math.min(HEADER.length, bytes.limit())
         && bytes.get(matching) == HEADER[matching]) {
@@ -52,6 +58,7 @@ record SegmentScan(long entries, int end, Ending ending) {
         return new SegmentScan(entries, at, ending(bytes, at));
       }
       at = (int) frame.end;
+      reader.accept(bytes.slice(frame.content, at - CHECKSUM_SIZE - frame.content));
       entries++;
     }
     return new SegmentScan(entries, at, Ending.CLEAN);
