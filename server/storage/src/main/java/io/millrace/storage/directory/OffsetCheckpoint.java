@@ -22,10 +22,10 @@ public final class OffsetCheckpoint {
   static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
 
   /// The start offsets of the logs whose first segment begins before them.
-  static final String LOG_START_OFFSETS = "log-start-offset-checkpoint";
+  public static final String LOG_START_OFFSETS = "log-start-offset-checkpoint";
 
   /// High watermarks.
-  static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
+  public static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
 
   public static final List<String> ALL =
       List.of(RECOVERY_POINTS, LOG_START_OFFSETS, HIGH_WATERMARKS);

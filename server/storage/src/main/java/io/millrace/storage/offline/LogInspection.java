@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,6 +63,7 @@ public final class LogInspection implements Closeable {
   private final Path path;
   private final State state;
   private final LogDirectory directory;
+  private final Set<TopicPartition> withOpenTransactions = new TreeSet<>();
 
   /// The state of a log directory as a whole.
   ///
@@ -192,6 +194,10 @@ public final class LogInspection implements Closeable {
     return LogNames.partition(directoryName);
   }
 
+  public Path path() {
+    return path;
+  }
+
   public State state() {
     return state;
   }
@@ -227,6 +233,12 @@ public final class LogInspection implements Closeable {
     CheckpointedLog known = directory.home().checkpoints().state(partition);
     LogFindings findings = LogFindings.in(disk, path.resolve(partition.toString()), known);
     PartitionLog opened = directory.openLog(partition, Uuid.ZERO, CONFIG);
+    opened.forEachProducer(
+        producer -> {
+          if (producer.currentTransactionFirstOffset() >= 0) {
+            withOpenTransactions.add(partition);
+          }
+        });
     TreeMap<Integer, Long> epochs = new TreeMap<>();
     opened
         .view()
@@ -242,6 +254,11 @@ public final class LogInspection implements Closeable {
         epochs,
         opened.damage().cases(),
         findings.defects(disk, opened, known));
+  }
+
+  /// Whether a log that was examined has a transaction without a marker.
+  public boolean hasOpenTransaction(TopicPartition partition) {
+    return withOpenTransactions.contains(partition);
   }
 
   /// Passes the batches of a partition with offsets from `from` up to `to` to a reader.
