@@ -95,6 +95,7 @@ final class Examples {
       millrace log dump ./data -p orders-0 --records
       millrace log verify ./data
       millrace import --from /var/lib/kafka --to ./data
+      millrace export --from ./data --to /var/lib/kafka
       """
           .lines()
           .toList();

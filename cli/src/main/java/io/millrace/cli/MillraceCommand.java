@@ -17,6 +17,7 @@ import io.millrace.cli.record.Find;
 import io.millrace.cli.record.Produce;
 import io.millrace.cli.record.Tail;
 import io.millrace.cli.schema.SchemaCommand;
+import io.millrace.cli.stored.ExportCommand;
 import io.millrace.cli.stored.ImportCommand;
 import io.millrace.cli.stored.LogCommand;
 import io.millrace.cli.text.Summary;
@@ -79,6 +80,7 @@ final class MillraceCommand implements Callable<Integer> {
           new Listed("restore", Summary.RESTORE, RestoreCommand.class),
           new Listed("log", Summary.LOG, LogCommand.class),
           new Listed("import", Summary.IMPORT, ImportCommand.class),
+          new Listed("export", Summary.EXPORT, ExportCommand.class),
           new Listed("bench", Summary.BENCH, Bench.class),
           new Listed("chaos", Summary.CHAOS, Chaos.class));
 

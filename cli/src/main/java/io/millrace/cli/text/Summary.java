@@ -37,6 +37,8 @@ public final class Summary {
   public static final String RESTORE =
       "Fills an empty cluster from the backup of another, and returns before the old records are read.";
   public static final String LOG = "Inspects the files of a stopped broker without changing them.";
+  public static final String EXPORT =
+      "Copies the data of a stopped node to a directory on which Apache Kafka starts.";
   public static final String IMPORT =
       "Imports the topics, records, groups and transactions of a stopped Apache Kafka"
           + " (3.7 or newer, KRaft) that keeps its metadata on the same machine. Kafka's files"

@@ -85,7 +85,16 @@ final class AdministrationWithKafkaTest {
 
   /// The commands that do not ask a running cluster.
   private static final List<String> LOCAL =
-      List.of("server", "cluster up", "log", "import", "profile", "completion", "bench", "chaos");
+      List.of(
+          "server",
+          "cluster up",
+          "log",
+          "import",
+          "export",
+          "profile",
+          "completion",
+          "bench",
+          "chaos");
 
   private static final Set<String> RUN = ConcurrentHashMap.newKeySet();
   private static Client client;
