@@ -174,7 +174,8 @@ public record ImageDelta(
         case ArchiveRecord state -> archive = archive.apply(state);
         case ArchiveWriterRecord writer -> archive = archive.apply(writer);
         case PartitionArchiveRecord partition -> archive = archive.apply(partition);
-        case MirrorRecord mirror -> topics = topics.withMirrors(topics.mirrors().apply(mirror));
+        case MirrorRecord mirror ->
+            topics = topics.withMirrors(topics.mirrors().apply(mirror)).withoutGoneMirrors();
         case MirrorProgressRecord progress ->
             topics = topics.withMirrors(topics.mirrors().apply(progress));
         case MirroredTopicRecord topic ->

@@ -141,7 +141,7 @@ public record Topics(
     return new Topics(byName, namesById, namesInMetrics, replicaCounts, trash, other);
   }
 
-  private Topics withoutGoneMirrors() {
+  Topics withoutGoneMirrors() {
     return withMirrors(mirrors.keeping(this::isKept));
   }
 

@@ -40,10 +40,13 @@ public sealed interface HostedPartition permits LedPartition, FollowedPartition 
   }
 
   /// Where a leader epoch ends, for a consumer. The consumer of a mirrored partition may have read
-  /// further at the source, so the last epoch has no known end.
+  /// further at the source, so the last epoch has no known end, unless the log has just been
+  /// truncated.
   default EpochEndOffset endOfEpoch(int epoch) {
     return isMirrored() && epoch >= Math.max(0, log().latestEpoch())
-        ? new EpochEndOffset(epoch, Long.MAX_VALUE)
+        ? new EpochEndOffset(
+            epoch,
+            log().logEndOffset() <= replica().mirrorCut() ? replica().mirrorCut() : Long.MAX_VALUE)
         : log().endOffsetForEpoch(epoch);
   }
 

@@ -21,6 +21,7 @@ public final class Replica {
 
   private volatile boolean hasFollowed;
   private volatile boolean isMirrored;
+  private volatile long mirrorCut = -1;
 
   /// The roles in which the [ReplicationThrottle] of this broker applies to the partition (KIP-73).
   public record Throttled(boolean asLeader, boolean asFollower) {
@@ -66,8 +67,16 @@ public final class Replica {
   }
 
   /// Sets whether another cluster assigns the offsets. That changes only with the leader epoch.
-  public void setMirrored(boolean isMirrored) {
+  ///
+  /// @param cut see [#mirrorCut]
+  public void setMirrored(boolean isMirrored, long cut) {
+    this.mirrorCut = cut;
     this.isMirrored = isMirrored;
+  }
+
+  /// The offset at which a mirror has last cut off committed records; -1 if it has not.
+  public long mirrorCut() {
+    return mirrorCut;
   }
 
   boolean isMirrored() {
@@ -101,6 +110,8 @@ public final class Replica {
       highWatermark = offset;
     }
     log.truncateTo(offset);
+    // The log ends earlier if `offset` is inside a batch, or after a gap.
+    highWatermark = Math.min(highWatermark, log.logEndOffset());
   }
 
   /// Deletes all records and continues the log at `offset`. All records below it are committed.

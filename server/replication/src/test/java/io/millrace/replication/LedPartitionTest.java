@@ -280,4 +280,15 @@ final class LedPartitionTest {
           assertThat(logs.host.disk().size(file)).isEqualTo(log.sizeInBytes());
         });
   }
+
+  @Test
+  void aTruncationInsideABatchLeavesNoHighWatermarkBeyondTheLog() {
+    logs.run(
+        () -> {
+          replicated().append(logs.batch(3, 100));
+          replicated().close();
+          replicated().replica().truncateTo(2);
+          assertThat(replicated().highWatermark()).isZero();
+        });
+  }
 }

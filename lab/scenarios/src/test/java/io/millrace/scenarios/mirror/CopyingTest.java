@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.fixture.ClientWire;
+import io.millrace.broker.fixture.ReplicaBatches;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.access.Machinery;
-import io.millrace.client.record.StoredRecord;
 import io.millrace.metadata.Acl;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
@@ -29,6 +29,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a mirror copies, and what it does with what it cannot copy.
 final class CopyingTest extends TwoSites {
@@ -292,8 +293,9 @@ final class CopyingTest extends TwoSites {
     assertThat(west.read("a")).containsExactly("0=x", "1=y", "2=z");
   }
 
-  @Test
-  void aBackupRestoresOrdinaryTopicsAndNoSecret() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBackupRestoresOrdinaryTopicsAndNoSecret(boolean failsOver) {
     start(
         new MirrorSite(simulation, "east", 1),
         new MirrorSite(simulation, "west", 1, MirrorSite.store(simulation, "west")));
@@ -305,6 +307,10 @@ final class CopyingTest extends TwoSites {
                         .name("ssl.key.password")
                         .value("hunter2")
                         .build())));
+    west.awaitCopied();
+    if (failsOver) {
+      west.order(command("failover"));
+    }
     pass(10);
     assertThat(west.status().toString() + west.cluster.image()).doesNotContain("hunter2");
     west.cluster.node(1).crash();
@@ -317,7 +323,8 @@ final class CopyingTest extends TwoSites {
                 .restore(
                     RestoreClusterRequest.builder().url("s3://west/logs").untilMs(-1).build()));
     next.write("a", "z");
-    assertThat(next.records("a")).extracting(StoredRecord::value).containsExactly("x", "y", "z");
+    assertThat(next.read("a"))
+        .containsExactly("0=x", "1=y", failsOver ? "2000000002=z" : "1000000002=z");
     assertThat(next.cluster.image().mirrors()).isEqualTo(Mirrors.NONE);
   }
 
@@ -418,5 +425,44 @@ final class CopyingTest extends TwoSites {
 
     assertThatThrownBy(this::mirror).hasMessageContaining("would let everybody read");
     assertThat(west.order(command("add", east).skipsAccess(true))).contains("Mirroring 1 topic");
+  }
+
+  @Test
+  void aReplicaThatIsAwayAndAConsumerBothLearnOfATruncation() {
+    start(new MirrorSite(simulation, "east", 1), new MirrorSite(simulation, "west", 3));
+    mirror();
+    SimulatedCluster.Copy earlier = east.cluster.copy();
+    east.write("a", "lost");
+    west.awaitCopied();
+    west.commit("local", A, 3);
+    west.cluster.node(3).kill();
+    east.cluster.putBack(earlier);
+    east.cluster.node(1).restart();
+    awaitHalted("a");
+    assertThatThrownBy(() -> west.order(command("resume").truncates(true)))
+        .hasMessageContaining("when all are in sync");
+    assertThat(ReplicaBatches.find(west.cluster.node(1), A).orElseThrow().endOfEpoch(0).endOffset())
+        .isEqualTo(2);
+    assertThat(west.offsets("local")).isEqualTo(Map.of(A, 2L));
+
+    east.write("a", "other");
+    west.cluster.node(3).restart();
+    west.awaitCopied();
+    pass(2);
+    assertThat(ReplicaBatches.of(simulation, west.cluster.node(3), A))
+        .isEqualTo(ReplicaBatches.of(simulation, east.cluster.node(1), A));
+  }
+
+  @Test
+  void aPromotedTopicThatIsPurgedIsNotCopiedAgain() {
+    start();
+    mirror();
+    west.order(command("promote").topics(List.of("a")));
+    west.run(client -> client.admin().topics().purge("a"));
+    pass(12);
+
+    assertThat(west.cluster.image().topic("a")).isEmpty();
+    west.order(command("remove"));
+    assertThat(west.cluster.image().mirrors()).isEqualTo(Mirrors.NONE);
   }
 }

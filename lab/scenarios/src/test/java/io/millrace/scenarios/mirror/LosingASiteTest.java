@@ -73,6 +73,8 @@ final class LosingASiteTest extends TwoSites {
   void aTransactionThatOnlyOnePartitionHasIsCutOffOrReported(boolean keepsAll) {
     start();
     east.create("b", 1);
+    east.set(
+        "a", "cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0");
     Uuid slow = east.cluster.image().topic("b").orElseThrow().id();
     AtomicBoolean isStuck = new AtomicBoolean();
     west.taps.add(
@@ -94,13 +96,15 @@ final class LosingASiteTest extends TwoSites {
     isStuck.set(true);
     transact("half");
     pass(2);
+    transact("half");
+    pass(5);
     east.cluster.node(1).crash();
 
     assertThat(west.order(command("failover").keepsAll(keepsAll)))
         .contains(keepsAll ? "may be committed in some partitions" : "to keep transactions whole");
     pass(1);
     assertThat(west.read("b")).containsExactly("0=whole");
-    assertThat(west.read("a").getLast()).isEqualTo(keepsAll ? "4=half" : "2=whole");
+    assertThat(west.read("a").getLast()).isEqualTo(keepsAll ? "6=half" : "2=whole");
   }
 
   @Test

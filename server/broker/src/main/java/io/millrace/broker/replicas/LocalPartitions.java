@@ -291,7 +291,13 @@ public final class LocalPartitions implements ImageListener {
         return;
       }
       Replica replica = host(name, topic.id(), home.get(), config);
-      replica.setMirrored(image.mirrors().isMirrored(topic.id()));
+      replica.setMirrored(
+          image.mirrors().isMirrored(topic.id()),
+          image
+              .mirrors()
+              .partition(topic.id(), name.partition())
+              .map(each -> each.lostFrom())
+              .orElse(-1L));
       replica.setBalancing(
           placement.placement().isThrottled() && placement.adding().contains(brokerId));
       if (isBack) {
@@ -335,7 +341,8 @@ public final class LocalPartitions implements ImageListener {
         && log.config().retention().isCompacting()
         && !replica.hasFollowed()
         && !placement.isComplete(brokerId)
-        && placement.uncleanEpoch() <= log.latestEpoch()
+        && (placement.uncleanEpoch() <= log.latestEpoch()
+            || image.mirrors().isMirrored(log.topicId()))
         && log.logEndOffset() > 0) {
       LOG.info(
           "{} is compacted and on a restored disk, so all of it is copied again", log.partition());

@@ -17,6 +17,9 @@ import io.millrace.metadata.record.ConfigRecord;
 import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.metadata.record.FeatureLevelRecord;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.MirrorProgressRecord;
+import io.millrace.metadata.record.MirrorRecord;
+import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.metadata.record.NoOpRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionRecord;
@@ -58,6 +61,9 @@ public final class ExportedMetadata {
           ConfigRecord.class,
           DelegationTokenRecord.class,
           FeatureLevelRecord.class,
+          MirrorProgressRecord.class,
+          MirrorRecord.class,
+          MirroredTopicRecord.class,
           NoOpRecord.class,
           PartitionArchiveRecord.class,
           PartitionRecord.class,
@@ -141,6 +147,13 @@ public final class ExportedMetadata {
       lines.add(
           "the deleted topic '%s': to keep it, run 'millrace topic undelete' and export again"
               .formatted(topic.name()));
+    }
+    for (Topic topic : image.topics().all()) {
+      if (image.mirrors().isMirrored(topic.id())) {
+        lines.add(
+            "the mirror of topic '%s': Kafka does not continue it, nor end its open transactions. Promote it or fail it over, and export again"
+                .formatted(topic.name()));
+      }
     }
     if (image.archive().hasBegun()) {
       lines.add(

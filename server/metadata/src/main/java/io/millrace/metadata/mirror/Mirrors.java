@@ -24,12 +24,6 @@ public record Mirrors(
   public static final Mirrors NONE =
       new Mirrors(TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
-  public static boolean isOfMirror(MetadataRecord record) {
-    return record instanceof MirrorRecord
-        || record instanceof MirrorProgressRecord
-        || record instanceof MirroredTopicRecord;
-  }
-
   /// Whether another cluster assigns the offsets of a topic.
   public boolean isMirrored(Uuid topicId) {
     MirroredTopicRecord topic = topics.get(topicId);
@@ -69,9 +63,17 @@ public record Mirrors(
     return new Mirrors(byName, progress, topics.plus(topic.topicId(), topic));
   }
 
-  /// Drops the topics that are gone for good.
+  /// Drops the topics that are gone for good. One that was taken over stays as long as its mirror,
+  /// which would otherwise copy it again.
   public Mirrors keeping(Predicate<Uuid> isKept) {
-    List<Uuid> gone = topics.keySet().stream().filter(isKept.negate()).toList();
+    List<Uuid> gone =
+        topics.values().stream()
+            .filter(
+                each ->
+                    !isKept.test(each.topicId())
+                        && !(MirrorState.of(each).isOwn() && byName.containsKey(each.mirror())))
+            .map(MirroredTopicRecord::topicId)
+            .toList();
     return gone.isEmpty() ? this : new Mirrors(byName, progress, topics.minusAll(gone));
   }
 

@@ -9,6 +9,10 @@ import io.millrace.mirror.remote.Sources;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ProduceResponse;
 import io.millrace.protocol.message.ProduceResponse.PartitionProduceResponse;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.log.OffsetOutOfRangeException;
+import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +23,21 @@ import org.jspecify.annotations.Nullable;
 final class ForwardedBatch {
   private final PartitionCopy copy;
   private final int records;
+  private final long producerId;
+  private final int sequence;
+
+  /// The end of the copy before the batch was sent.
+  private final long earlierEnd;
+
   private final StopSignal answered;
   private volatile PartitionProduceResponse response;
 
-  ForwardedBatch(PartitionCopy copy, int records, Clock clock) {
+  ForwardedBatch(PartitionCopy copy, BatchCursor header, Clock clock) {
     this.copy = copy;
-    this.records = records;
+    this.records = header.recordCount();
+    this.producerId = header.producerId();
+    this.sequence = header.baseSequence();
+    this.earlierEnd = copy.partition().log().logEndOffset();
     this.answered = new StopSignal(clock);
     this.response =
         failure(
@@ -95,6 +108,9 @@ final class ForwardedBatch {
       return response;
     }
     try {
+      if (response.baseOffset() >= 0 && response.baseOffset() < earlierEnd) {
+        requireDuplicate(response.baseOffset());
+      }
       // The source has forgotten the offset of an old duplicate.
       long end =
           response.baseOffset() >= 0
@@ -107,6 +123,21 @@ final class ForwardedBatch {
               index, outcome, "the batch is at the source of the mirror, and is not copied yet");
     } catch (IOException e) {
       return failure(index, ErrorCode.REQUEST_TIMED_OUT, e.getMessage());
+    }
+  }
+
+  /// Throws if the copy has another batch at an offset, because the source has given it again.
+  private void requireDuplicate(long offset) throws IOException {
+    try (LogSlice slice = copy.partition().log().read(offset, 1, earlierEnd, true).orThrow()) {
+      BatchCursor found = RecordBatches.over(LogQueries.bytes(slice));
+      if (producerId < 0
+          || (found.next()
+              && found.baseOffset() <= offset
+              && (found.producerId() != producerId || found.baseSequence() != sequence))) {
+        throw new IOException("the source of the mirror has given offset " + offset + " again");
+      }
+    } catch (OffsetOutOfRangeException _) {
+      // Retention has deleted it since.
     }
   }
 }

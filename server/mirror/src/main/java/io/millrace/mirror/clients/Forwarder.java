@@ -185,7 +185,7 @@ public final class Forwarder implements HandlerDecorator<ApiMessage> {
       for (BatchCheck check : services.broker().hooks().batchChecks()) {
         check.check(name.topic(), bytes);
       }
-      ForwardedBatch batch = new ForwardedBatch(copy, header.recordCount(), services.clock());
+      ForwardedBatch batch = new ForwardedBatch(copy, header, services.clock());
       Optional<String> obstacle =
           firsts.admits(header, batch, deadline)
               ? copy.beginForward(header.recordCount())

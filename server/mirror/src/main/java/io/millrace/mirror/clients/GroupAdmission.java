@@ -69,7 +69,12 @@ public final class GroupAdmission {
   }
 
   private void check(String groupId, String mirror) throws IOException, InterruptedException {
-    List<MirroredTopicRecord> topics = services.store().topics(mirror, MirrorState::isCopying);
+    boolean isStopped = services.store().mirror(mirror).isStopped();
+    List<MirroredTopicRecord> topics =
+        services
+            .store()
+            .topics(
+                mirror, state -> state.isCopying() || (state == MirrorState.HALTED && !isStopped));
     if (topics.isEmpty() || groupId.isEmpty()) {
       return;
     }
@@ -84,7 +89,10 @@ public final class GroupAdmission {
       // Groups that read no mirrored topic do not depend on the source. A copy that was never
       // complete has no offsets that would tell.
       if (services.image().mirrors().progressOf(mirror).completeMs() >= 0
-          && GroupOffsets.read(local, here.stream().toList(), topics, false).byGroup().isEmpty()) {
+          && GroupOffsets.read(local, here.stream().toList(), topics, false)
+              .complete()
+              .byGroup()
+              .isEmpty()) {
         return;
       }
       throw new IOException(
@@ -97,10 +105,11 @@ public final class GroupAdmission {
     copyOffsets(
         mirror,
         GroupOffsets.read(
-            new GroupQueries(services.sources().of(mirror)),
-            there.stream().toList(),
-            topics,
-            true));
+                new GroupQueries(services.sources().of(mirror)),
+                there.stream().toList(),
+                services.store().topics(mirror, MirrorState::isCopying),
+                true)
+            .complete());
   }
 
   private Optional<Group> findAtSource(String groupId, String mirror)
@@ -133,7 +142,7 @@ public final class GroupAdmission {
                   .formatted(each.getKey(), each.getValue().offset()));
         }
       }
-      offsets.commit(services.local(), copied, GroupOffsets.Rule.FORWARD);
+      offsets.within(copied).advance(services);
     }
   }
 }

@@ -22,7 +22,7 @@ final class CopySession {
   static final int FIRST_VERSION_WITH_DIVERGENCE = 12;
   static final int FIRST_VERSION_WITH_IDS = 13;
   private static final int MAX_BYTES = 8 << 20;
-  private static final int PARTITION_MAX_BYTES = 1 << 20;
+  private static final int OVERLAP_BYTES = 1 << 20;
 
   /// A partition of a fetch.
   ///
@@ -97,7 +97,7 @@ final class CopySession {
         .fetchOffset(asked.position.offset() - (asked.position.overlaps() ? 1 : 0))
         .lastFetchedEpoch(
             version >= FIRST_VERSION_WITH_DIVERGENCE ? asked.position.lastEpoch() : -1)
-        .partitionMaxBytes(PARTITION_MAX_BYTES)
+        .partitionMaxBytes(asked.position.overlaps() ? OVERLAP_BYTES : MAX_BYTES / 2)
         .build();
   }
 

@@ -110,7 +110,7 @@ public final class FetchRouter {
             ? "it has no leader at the source"
             : "the source is at leader epoch %d, but had reached %d. If that stays, the topic was created anew there: purge it here"
                 .formatted(led.leaderEpoch(), lastEpoch));
-    due = due.earlier(services.clock().deadlineIn(PAUSE.multipliedBy(3)));
+    due = due.earlier(services.clock().deadlineIn(Duration.ofSeconds(1)));
   }
 
   private SourceFetcher start(int broker) {

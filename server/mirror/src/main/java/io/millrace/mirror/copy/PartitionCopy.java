@@ -323,6 +323,8 @@ public final class PartitionCopy {
         return Optional.of("its leader is changing");
       } else if (!MirrorState.MIRRORING.isOf(topic)) {
         return Optional.of("its state is " + MirrorState.of(topic).text());
+      } else if (!problem.isEmpty()) {
+        return Optional.of(problem);
       } else if (!partition.hasEnoughReplicas()) {
         return Optional.of("it has fewer replicas in sync than min.insync.replicas");
       } else if (lagMs < 0 || lagMs > MAX_FORWARDING_LAG_MS) {

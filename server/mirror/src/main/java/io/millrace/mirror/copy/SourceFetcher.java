@@ -125,7 +125,7 @@ final class SourceFetcher {
     List<CopySession.Asked> asked = ready(all, version);
     int waitMs = asked.size() + retries.size() < all.size() ? SHORT_WAIT_MS : MAX_WAIT_MS;
     if (asked.isEmpty()) {
-      stop.await(Duration.ofMillis(SHORT_WAIT_MS * (retries.isEmpty() ? 1 : 10)));
+      stop.await(Duration.ofMillis(retries.isEmpty() ? SHORT_WAIT_MS : MAX_WAIT_MS));
       return;
     }
     if (asked.stream().anyMatch(each -> each.sourceId().isZero())) {

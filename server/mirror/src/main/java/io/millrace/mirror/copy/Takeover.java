@@ -29,6 +29,11 @@ public record Takeover(CommittedMetadata metadata) implements ReplicaHook, Parti
   private static final short TRANSACTION_VERSION = 1;
 
   @Override
+  public void attach(PartitionLog log) {
+    log.reshaping().holds().put("mirror", new FailoverHold(metadata, log));
+  }
+
+  @Override
   public boolean tryPrepareLeader(Replica replica, Partition placement) throws IOException {
     PartitionLog log = replica.log();
     ClusterImage image = metadata.committed();

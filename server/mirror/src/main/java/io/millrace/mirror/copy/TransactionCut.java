@@ -24,6 +24,9 @@ import java.util.Set;
 public final class TransactionCut {
   private static final int READ_BYTES = 1 << 20;
 
+  /// No settled commit follows a marker that is so much later than the cut.
+  private static final long HORIZON_MS = 90_000;
+
   private final long settledMs;
 
   /// The producers that have records after the cut, in a transaction that is still open.
@@ -35,6 +38,7 @@ public final class TransactionCut {
   private long firstMs;
   private long lastMs;
   private long wholeMs;
+  private boolean isDecided;
 
   TransactionCut(long settledMs) {
     this.settledMs = settledMs;
@@ -53,7 +57,7 @@ public final class TransactionCut {
                 .map(TimestampAndOffset::offset)
                 .orElse(end)
             : end;
-    while (offset < end) {
+    while (offset < end && !cut.isDecided) {
       try (LogSlice slice = log.read(offset, READ_BYTES, end, true).orThrow()) {
         offset = slice.sizeInBytes() == 0 ? end : offset;
         for (BatchCursor batch = RecordBatches.over(LogQueries.bytes(slice));
@@ -83,6 +87,7 @@ public final class TransactionCut {
       }
       return;
     }
+    isDecided |= batch.maxTimestamp() > firstMs + HORIZON_MS;
     boolean losesRecords = writing.remove(batch.producerId());
     boolean isFirst = ended.add(batch.producerId());
     if (isCommit && batch.maxTimestamp() <= settledMs) {

@@ -33,7 +33,7 @@ record Failover(Operation operation) {
     operation.insist(
         () -> {
           operation.setStopped(true);
-          truncations.finish();
+          truncations.finish(true);
           operation
               .store()
               .move(
@@ -41,7 +41,7 @@ record Failover(Operation operation) {
                   MirrorState.FAILING_OVER);
           decide(operation.topics(MirrorState.FAILING_OVER::equals));
         });
-    operation.insist(truncations::finish);
+    operation.insist(() -> truncations.finish(true));
   }
 
   private void decide(List<MirroredTopicRecord> topics) throws IOException, InterruptedException {
@@ -53,6 +53,7 @@ record Failover(Operation operation) {
         operation.request.keepsAll()
             ? -1
             : topics.stream().mapToLong(MirroredTopicRecord::settledMs).max().orElse(-1);
+    long completeMs = operation.services.image().mirrors().progressOf(operation.name).completeMs();
     Probe probe = cuts(MirrorStore.partitions(topics), settledMs);
     List<MirroredTopicRecord> records = new ArrayList<>();
     List<String> lines = new ArrayList<>();
@@ -68,6 +69,11 @@ record Failover(Operation operation) {
       if (hasTransactions && (settledMs < 0 || topic.settledMs() < settledMs)) {
         operation.warnings.add(
             "The last transactions of topic '%s' may be committed in some partitions, and aborted or missing in others. The brokers log each one that they abort"
+                .formatted(topic.name()));
+      }
+      if (topic.completeMs() < completeMs) {
+        operation.warnings.add(
+            "Topic '%s' is older than others. Groups may have passed records whose output it lacks"
                 .formatted(topic.name()));
       }
       records.add(Truncations.leadingTo(MirrorState.FAILED_OVER, topic, partitions));
@@ -86,7 +92,14 @@ record Failover(Operation operation) {
       Probe probe = Probe.withCuts(operation.services, operation.name, timeMs);
       long wholeMs = timeMs;
       for (TopicPartition name : partitions) {
-        wholeMs = Math.min(wholeMs, probe.get(name).wholeMs());
+        try {
+          wholeMs = Math.min(wholeMs, probe.get(name).wholeMs());
+        } catch (IOException e) {
+          throw timeMs < 0
+              ? e
+              : new IOException(
+                  e.getMessage() + " With --keep-all, the leaders need not read their logs.", e);
+        }
       }
       if (wholeMs == timeMs) {
         return probe;
@@ -100,7 +113,7 @@ record Failover(Operation operation) {
     boolean isCut = copy.cut() < copy.endOffset();
     if (isCut && !operation.request.truncates() && copy.cutMs() > MAX_CUT_MS) {
       throw new Refusal(
-          "to keep transactions whole, the last %d s of %s would be cut off, because another partition is behind. Run it again with --truncate to accept that, or with --keep-all; 'resume' continues mirroring",
+          "to keep transactions whole, at least the last %d s of %s would be cut off, because another partition is behind. Run it again with --truncate to accept that, or with --keep-all; 'resume' continues mirroring",
           copy.cutMs() / 1000, name);
     }
     // Each cluster that has had the partition since its last record may have skipped offsets too.

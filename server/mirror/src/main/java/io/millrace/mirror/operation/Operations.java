@@ -6,6 +6,7 @@ import io.millrace.metadata.record.MirrorRecord;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.mirror.state.Refusal;
+import io.millrace.mirror.sync.Probe;
 import io.millrace.protocol.message.AlterMirrorRequest;
 import io.millrace.protocol.message.AlterMirrorResponse;
 import io.millrace.protocol.message.ErrorCode;
@@ -91,6 +92,8 @@ public final class Operations {
     operation.setStopped(true);
     int count =
         operation.store().move(operation.topics(MirrorState::isCopying), MirrorState.PAUSED).size();
+    // Leaders answer when they have stopped.
+    var _ = Probe.of(operation.services, operation.name);
     operation.lines.add(
         "Paused " + Operation.count(count, "topic") + ". Producers that have moved here wait.");
   }

@@ -159,11 +159,12 @@ record Preview(Operation operation, MirrorRecord mirror, Source source) {
   }
 
   private void groups(List<MirroredTopicRecord> topics) throws IOException, InterruptedException {
-    GroupOffsets offsets = GroupOffsets.read(source, mirror, topics, false);
+    GroupOffsets offsets = GroupOffsets.read(source, mirror, topics);
     list(
         "Groups whose offsets will be copied",
         offsets.byGroup().keySet().stream().map(GroupQueries.Group::id).toList());
     list("Groups whose members must move before the promotion", offsets.active());
+    offsets.complete();
   }
 
   private void transactions() throws IOException, InterruptedException {

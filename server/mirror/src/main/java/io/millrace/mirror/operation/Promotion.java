@@ -3,6 +3,7 @@ package io.millrace.mirror.operation;
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.remote.ClusterView;
+import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.state.MirrorStore;
 import io.millrace.mirror.state.Refusal;
@@ -117,13 +118,17 @@ record Promotion(Operation operation) {
 
   private GroupOffsets lastOffsets(List<MirroredTopicRecord> topics)
       throws IOException, InterruptedException {
-    GroupOffsets offsets = GroupOffsets.read(operation.source(), operation.mirror(), topics, true);
+    GroupQueries source = new GroupQueries(operation.source());
+    source.requireAllCoordinators();
+    GroupOffsets offsets =
+        GroupOffsets.read(operation.source(), operation.mirror(), topics).complete();
     if (!offsets.active().isEmpty()) {
       throw new IOException(
           "group '%s' has members at the source, which would get no more records. Move them, or exclude the group"
               .formatted(offsets.active().getFirst()));
     }
-    return offsets;
+    // Only these, because groups of other topics may be in a transaction all the time.
+    return GroupOffsets.read(source, offsets.byGroup().keySet(), topics, true).complete();
   }
 
   /// Returns the ends of the source, if the copy has reached them and nothing can follow.
@@ -155,7 +160,7 @@ record Promotion(Operation operation) {
       }
       checkWriters(end.getKey(), copy);
     }
-    lastOffsets(topics).commit(operation.services.local(), ends, GroupOffsets.Rule.FORWARD);
+    lastOffsets(topics).within(ends).advance(operation.services);
     if (!logs.ends(ends.keySet()).equals(ends)) {
       throw new IOException("a client still writes at the source. Move it here, or stop it");
     }

@@ -4,6 +4,7 @@ import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
 import io.millrace.mirror.remote.BatchComparison;
+import io.millrace.mirror.remote.Brokers;
 import io.millrace.mirror.remote.ClusterView;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.state.MirrorStore;
@@ -28,7 +29,7 @@ record Realignment(Operation operation) {
     if (!topics.isEmpty()) {
       truncate(topics);
     }
-    operation.insist(new Truncations(operation.services, operation.name)::finish);
+    operation.insist(() -> new Truncations(operation.services, operation.name).finish(false));
   }
 
   private void truncate(List<MirroredTopicRecord> topics) throws IOException, InterruptedException {
@@ -73,11 +74,12 @@ record Realignment(Operation operation) {
               partitions));
     }
     // The groups here may have processed records whose output is cut off.
-    GroupOffsets.read(operation.source(), operation.mirror(), topics, false)
-        .commit(
-            operation.services.local(),
-            cuts,
-            (_, _, there, here) -> here != null && there.offset() < here.offset());
+    for (Brokers cluster : List.of(operation.source(), operation.services.local())) {
+      GroupOffsets.read(cluster, operation.mirror(), topics)
+          .complete()
+          .within(cuts)
+          .rewind(operation.services);
+    }
     operation.store().write(records);
     operation.warnings.addAll(warnings);
   }

@@ -1,5 +1,6 @@
 package io.millrace.mirror.operation;
 
+import io.millrace.metadata.Acl;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Features;
 import io.millrace.metadata.Topic;
@@ -104,6 +105,11 @@ record Setup(Operation operation) {
       }
       operation.store().write(changes);
       operation.warnings.addAll(access.notes());
+      for (Acl acl : isReverse ? access.own() : List.<Acl>of()) {
+        operation.warnings.add(
+            "The source lacks an ACL of %s for '%s'. If it was revoked there, delete it here"
+                .formatted(acl.principal(), acl.resourceName()));
+      }
     }
   }
 

@@ -20,12 +20,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /// `status`: describes mirrors, without their settings.
 ///
 /// @param sees tests whether the client may describe a topic
 public record Status(MirrorServices services, Predicate<String> sees) {
-  /// @param name empty for all mirrors
+  private static final Pattern TOPIC =
+      Pattern.compile("(?<=^Topic ')[^']+|(?<![\\w.'-])[\\w.-]+(?=-\\d+(?: |$))");
+
+  /// Describes one mirror, or all if the name is empty.
   public DescribeMirrorsResponse describe(String name) throws IOException, InterruptedException {
     new LatestMetadata(services.broker().controller()).await();
     List<DescribedMirror> mirrors = new ArrayList<>();
@@ -45,7 +49,7 @@ public record Status(MirrorServices services, Predicate<String> sees) {
     ClusterImage image = services.image();
     List<MirroredTopicRecord> all = services.store().topics(mirror.name(), _ -> true);
     Probe probe = Probe.of(services, mirror.name());
-    List<String> notes = new ArrayList<>(probe.ofSteward().notes());
+    List<String> notes = new ArrayList<>(visible(probe.ofSteward().notes()));
     List<DescribedMirrorTopic> topics = new ArrayList<>();
     for (MirroredTopicRecord topic : all) {
       String name = image.topic(topic.topicId()).map(Topic::name).orElse(topic.name());
@@ -69,7 +73,7 @@ public record Status(MirrorServices services, Predicate<String> sees) {
             all.stream().anyMatch(MirrorState.MIRRORING::isOf)
                 ? probe.ofSteward().groupsAgeMs()
                 : -1)
-        .problems(probe.ofSteward().problems())
+        .problems(visible(probe.ofSteward().problems()))
         .notes(notes)
         .topics(topics)
         .build();
@@ -117,5 +121,16 @@ public record Status(MirrorServices services, Predicate<String> sees) {
         .problem(problem)
         .lagMs(copies.stream().mapToLong(ProbedPartition::lagMs).max().orElse(-1))
         .ends(copies.stream().map(ProbedPartition::highWatermark).toList());
+  }
+
+  private List<String> visible(List<String> lines) {
+    return lines.stream()
+        .map(
+            line ->
+                TOPIC.matcher(line).results().allMatch(name -> sees.test(name.group()))
+                    ? line
+                    : "Something about a topic that you may not describe")
+        .distinct()
+        .toList();
   }
 }

@@ -13,6 +13,7 @@ import io.millrace.protocol.message.DescribeGroupsResponse;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsResponse;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FindCoordinatorRequest;
 import io.millrace.protocol.message.FindCoordinatorResponse;
 import io.millrace.protocol.message.ListGroupsRequest;
@@ -76,7 +77,12 @@ public record GroupQueries(Brokers cluster) {
       }
     }
     // A broker that is not the coordinator any more lists nothing either, but fails this.
-    var _ = offsets(List.of(new Group(id, broker, false, false)), false);
+    cluster.check(
+        offsets(List.of(new Group(id, broker, false, false)), false)
+            .errors
+            .getOrDefault(id, ErrorCode.NONE)
+            .code(),
+        "group " + id);
     return Optional.empty();
   }
 
@@ -125,10 +131,10 @@ public record GroupQueries(Brokers cluster) {
 
   /// Returns the offsets of the groups that have any, by group id.
   ///
-  /// @param areFinal whether to fail if an open transaction may still change one
-  public Map<String, Map<TopicPartition, Position>> offsets(
-      Collection<Group> groups, boolean areFinal) throws IOException, InterruptedException {
-    Found found = new Found(cluster, new TreeMap<>());
+  /// @param areFinal whether an offset that an open transaction may still change is an error
+  public Found offsets(Collection<Group> groups, boolean areFinal)
+      throws IOException, InterruptedException {
+    Found found = new Found(new TreeMap<>(), new TreeMap<>());
     Map<Integer, List<String>> byCoordinator = new TreeMap<>();
     for (Group group : groups) {
       if (group.isShare) {
@@ -162,12 +168,21 @@ public record GroupQueries(Brokers cluster) {
                 broker, ApiKey.OFFSET_FETCH, version, request.build(), OffsetFetchResponse.class));
       }
     }
-    return found.offsets;
+    found.offsets.keySet().removeAll(found.errors.keySet());
+    return found;
   }
 
-  private record Found(Brokers cluster, Map<String, Map<TopicPartition, Position>> offsets) {
-    void addAll(String onlyGroup, OffsetFetchResponse response) throws IOException {
-      cluster.check(response.errorCode(), "group " + onlyGroup);
+  /// Offsets by group id, and the errors of the groups that cannot be read.
+  public record Found(
+      Map<String, Map<TopicPartition, Position>> offsets, Map<String, ErrorCode> errors) {
+    void check(short error, String group) {
+      if (error != ErrorCode.NONE.code() && error != ErrorCode.GROUP_ID_NOT_FOUND.code()) {
+        errors.put(group, ErrorCode.forCode(error));
+      }
+    }
+
+    void addAll(String onlyGroup, OffsetFetchResponse response) {
+      check(response.errorCode(), onlyGroup);
       for (var topic : response.topics()) {
         for (var each : topic.partitions()) {
           add(
@@ -178,7 +193,7 @@ public record GroupQueries(Brokers cluster) {
         }
       }
       for (var group : response.groups()) {
-        cluster.check(group.errorCode(), "group " + group.groupId());
+        check(group.errorCode(), group.groupId());
         for (var topic : group.topics()) {
           for (var each : topic.partitions()) {
             add(
@@ -191,9 +206,8 @@ public record GroupQueries(Brokers cluster) {
       }
     }
 
-    void add(String group, TopicPartition partition, short error, Position position)
-        throws IOException {
-      cluster.check(error, "group " + group);
+    void add(String group, TopicPartition partition, short error, Position position) {
+      check(error, group);
       if (position.offset >= 0) {
         offsets.computeIfAbsent(group, _ -> new TreeMap<>()).put(partition, position);
       }
@@ -220,7 +234,7 @@ public record GroupQueries(Brokers cluster) {
                 DescribeShareGroupOffsetsResponse.class)
             .groups()
             .getFirst();
-    cluster.check(described.errorCode(), "group " + group.id);
+    found.check(described.errorCode(), group.id);
     for (var topic : described.topics()) {
       for (var each : topic.partitions()) {
         found.add(
@@ -232,11 +246,19 @@ public record GroupQueries(Brokers cluster) {
     }
   }
 
-  /// Commits offsets. The coordinator refuses that if the group has members.
+  /// The same group of another cluster in this one.
+  public Group twin(Group group) throws IOException, InterruptedException {
+    return new Group(group.id, coordinator(group.id), group.isShare, false);
+  }
+
+  /// Commits offsets, unless the group has members.
   public void commit(Group group, Map<TopicPartition, Position> offsets)
       throws IOException, InterruptedException {
     for (short error : group.isShare ? alterShare(group, offsets) : commitOffsets(group, offsets)) {
-      cluster.check(error, "the offsets of group " + group.id);
+      if (error != ErrorCode.UNKNOWN_MEMBER_ID.code()
+          && error != ErrorCode.NON_EMPTY_GROUP.code()) {
+        cluster.check(error, "the offsets of group " + group.id);
+      }
     }
   }
 

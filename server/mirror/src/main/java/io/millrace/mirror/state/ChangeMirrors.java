@@ -28,6 +28,8 @@ public record ChangeMirrors(long version, List<MetadataRecord> changes)
     implements Command<ChangeMirrors.Result> {
   static final int MAX_MIRRORS = 32;
 
+  /// The outcome of the command.
+  ///
   /// @param offset the metadata offset from which the changes are visible
   public record Result(Outcome outcome, long offset) {}
 
@@ -40,7 +42,7 @@ public record ChangeMirrors(long version, List<MetadataRecord> changes)
     try {
       Optional<Integer> older =
           image.nodes().firstWithout(Mirrors.FEATURE, situation.started().get(BrokerKeys.NODE_ID));
-      if (older.isPresent()) {
+      if (older.isPresent() && image.mirrors().byName().isEmpty()) {
         throw new Refusal("node %d runs a version without mirrors. Upgrade it first", older.get());
       }
       List<MetadataRecord> records = new ArrayList<>();

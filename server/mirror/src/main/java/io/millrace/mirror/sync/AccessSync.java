@@ -43,7 +43,7 @@ import java.util.zip.CRC32C;
 /// quotas that it has copied. Each instance is used once.
 public final class AccessSync {
   private static final byte ANY = 1;
-  private static final byte LITERAL = 3;
+  private static final byte DENY = 2;
   private static final byte ALLOW = 3;
 
   /// The ids of copied ACLs begin with these bits and a hash of the mirror's name.
@@ -53,6 +53,7 @@ public final class AccessSync {
   private final MirrorRecord mirror;
   private final Brokers source;
   private final ClusterImage image;
+  private final List<Acl> own = new ArrayList<>();
   private final List<MetadataRecord> changes = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
 
@@ -66,6 +67,11 @@ public final class AccessSync {
   /// What cannot be copied, each with the way out.
   public List<String> notes() {
     return notes;
+  }
+
+  /// The ACLs of this cluster that the source lacks, and that stay.
+  public List<Acl> own() {
+    return own;
   }
 
   /// Returns the changes that make this cluster follow the source.
@@ -92,6 +98,8 @@ public final class AccessSync {
             (id, acl) -> {
               if (id.mostSignificantBits() == mark && !wanted.contains(acl)) {
                 changes.add(RemoveAccessControlEntryRecord.builder().id(id).build());
+              } else if (!wanted.contains(acl)) {
+                own.add(acl);
               }
             });
     image.accessRules().byId().values().forEach(wanted::remove);
@@ -155,41 +163,43 @@ public final class AccessSync {
     source.check(error, "its " + subject);
   }
 
-  /// A deny that cannot be copied must not open what it has closed, so the ACLs that allow
-  /// something on its resources are left out too.
-  static Set<Acl> enforceable(List<Acl> all, List<String> notes) {
-    Set<Acl> kept = new LinkedHashSet<>(all);
+  /// Replaces the ACLs whose principal or host this cluster does not know, so that they open
+  /// nothing. A deny then holds for all users. An allow becomes a deny that matches nobody, because
+  /// a resource without any ACL may be open to all.
+  static Set<Acl> enforceable(List<Acl> all, List<String> notes) throws Refusal {
+    Set<Acl> kept = new LinkedHashSet<>();
     for (Acl acl : all) {
       Outcome outcome = AclHandlers.check(acl);
-      if (!outcome.isDone()) {
-        kept.remove(acl);
-        boolean closes =
-            acl.permission() != ALLOW
-                && kept.removeIf(other -> other.permission() == ALLOW && overlap(acl, other));
-        notes.add(
-            "The %s ACL of %s for '%s' is not copied: %s. %sReplace it at the source"
-                .formatted(
-                    acl.permission() == ALLOW ? "allow" : "deny",
-                    acl.principal(),
-                    acl.resourceName(),
-                    outcome.message(),
-                    closes
-                        ? "So no ACL that allows access to this resource is copied either. "
-                        : ""));
+      if (outcome.isDone()) {
+        kept.add(acl);
+        continue;
       }
+      boolean allows = acl.permission() == ALLOW;
+      Acl closed =
+          new Acl(
+              acl.resourceType(),
+              acl.resourceName(),
+              acl.patternType(),
+              allows ? "User:(not copied)" : "User:*",
+              "*",
+              acl.operation(),
+              DENY);
+      if (AclHandlers.check(closed).isDone()) {
+        kept.add(closed);
+      } else if (!allows) {
+        throw new Refusal(
+            "the deny ACL of %s for '%s' cannot be copied: %s. Replace it at the source, or use --no-acls",
+            acl.principal(), acl.resourceName(), outcome.message());
+      }
+      notes.add(
+          "The ACL of %s for '%s' %s: %s. Replace it at the source"
+              .formatted(
+                  acl.principal(),
+                  acl.resourceName(),
+                  allows ? "is not copied" : "denies all users here",
+                  outcome.message()));
     }
     return kept;
-  }
-
-  private static boolean overlap(Acl one, Acl other) {
-    return one.resourceType() == other.resourceType()
-        && (covers(one, other.resourceName()) || covers(other, one.resourceName()));
-  }
-
-  private static boolean covers(Acl acl, String name) {
-    return acl.patternType() == LITERAL
-        ? List.of("*", name).contains(acl.resourceName())
-        : name.startsWith(acl.resourceName());
   }
 
   private void planQuotas() throws IOException, InterruptedException {

@@ -1,143 +1,184 @@
 package io.millrace.mirror.sync;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.millrace.host.Tasks;
 import io.millrace.metadata.record.MirrorRecord;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.remote.Brokers;
 import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.GroupQueries.Group;
 import io.millrace.mirror.remote.GroupQueries.Position;
-import io.millrace.mirror.state.MirrorStore;
+import io.millrace.mirror.state.MirrorServices;
 import io.millrace.mirror.state.Patterns;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The offsets that groups of the source have in mirrored topics, at one moment.
-public record GroupOffsets(Map<Group, Map<TopicPartition, Position>> byGroup) {
-  /// Decides whether the source's offset replaces a different one here.
-  public interface Rule {
-    /// A group may have read on in this cluster.
-    Rule FORWARD = (_, _, source, local) -> local == null || source.offset() > local.offset();
+/// The offsets that the groups of one cluster have in mirrored topics, at one moment.
+///
+/// @param errors of the groups that cannot be read, by id
+public record GroupOffsets(
+    Map<Group, Map<TopicPartition, Position>> byGroup, Map<String, ErrorCode> errors) {
+  private static final int MAX_CONCURRENT_COMMITS = 16;
 
-    /// Called for every offset of the source.
-    boolean replaces(
-        Group group, TopicPartition partition, Position source, @Nullable Position local);
+  public GroupOffsets() {
+    this(new LinkedHashMap<>(), Map.of());
   }
 
   /// Reads the offsets of all groups that the mirror does not exclude.
   public static GroupOffsets read(
-      Brokers source, MirrorRecord mirror, List<MirroredTopicRecord> topics, boolean areFinal)
+      Brokers cluster, MirrorRecord mirror, List<MirroredTopicRecord> topics)
       throws IOException, InterruptedException {
-    GroupQueries queries = new GroupQueries(source);
-    if (areFinal) {
-      queries.requireAllCoordinators();
-    }
-    List<Group> groups =
+    GroupQueries queries = new GroupQueries(cluster);
+    return read(
+        queries,
         queries.list().values().stream()
             .filter(each -> !Patterns.anyMatches(mirror.excludedGroups(), each.id()))
-            .toList();
-    GroupOffsets found = read(queries, groups, topics, false);
-    // Groups of other topics may be in a transaction all the time.
-    return areFinal && found.active().isEmpty()
-        ? read(queries, found.byGroup.keySet(), topics, true)
-        : found;
+            .toList(),
+        topics,
+        false);
   }
 
+  /// See [GroupQueries#offsets].
   public static GroupOffsets read(
-      GroupQueries source,
+      GroupQueries cluster,
       Collection<Group> groups,
       List<MirroredTopicRecord> topics,
       boolean areFinal)
       throws IOException, InterruptedException {
-    Set<TopicPartition> mirrored = new HashSet<>(MirrorStore.partitions(topics));
-    Map<String, Map<TopicPartition, Position>> offsets = source.offsets(groups, areFinal);
-    Map<Group, Map<TopicPartition, Position>> byGroup = new LinkedHashMap<>();
+    Map<String, Integer> counts = new HashMap<>();
+    topics.forEach(topic -> counts.put(topic.name(), topic.partitions().size()));
+    GroupQueries.Found found = cluster.offsets(groups, areFinal);
+    GroupOffsets offsets = new GroupOffsets(new LinkedHashMap<>(), found.errors());
     for (Group group : groups) {
-      Map<TopicPartition, Position> own = new TreeMap<>(offsets.getOrDefault(group.id(), Map.of()));
-      own.keySet().retainAll(mirrored);
-      if (!own.isEmpty()) {
-        byGroup.put(group, own);
-      }
+      found
+          .offsets()
+          .getOrDefault(group.id(), Map.of())
+          .forEach(
+              (name, position) -> {
+                if (name.partition() < counts.getOrDefault(name.topic(), 0)) {
+                  offsets.put(group, name, position);
+                }
+              });
     }
-    return new GroupOffsets(byGroup);
+    return offsets;
   }
 
-  /// The groups that have members at the source.
+  public void put(Group group, TopicPartition partition, Position position) {
+    byGroup.computeIfAbsent(group, _ -> new TreeMap<>()).put(partition, position);
+  }
+
+  /// Throws if a group could not be read.
+  @CanIgnoreReturnValue
+  public GroupOffsets complete() throws IOException {
+    if (errors.isEmpty()) {
+      return this;
+    }
+    Map.Entry<String, ErrorCode> first = errors.entrySet().iterator().next();
+    throw new IOException(
+        "the offsets of group '%s' cannot be read: %s. If that stays, exclude the group"
+            .formatted(first.getKey(), first.getValue()));
+  }
+
+  /// The groups that have members.
   public List<String> active() {
     return byGroup.keySet().stream().filter(Group::hasMembers).map(Group::id).toList();
   }
 
-  /// Commits the offsets in this cluster, for the groups that have no members here.
-  ///
-  /// @param ends offsets that the copy has reached. No offset goes beyond them, and other
-  ///   partitions are left out
-  public void commit(Brokers local, Map<TopicPartition, Long> ends, Rule rule)
-      throws IOException, InterruptedException {
-    if (byGroup.isEmpty()) {
-      return;
-    }
-    GroupQueries queries = new GroupQueries(local);
-    SortedMap<String, Group> known = queries.list();
-    Map<Group, Group> twins = new LinkedHashMap<>();
-    for (Group group : byGroup.keySet()) {
-      Group twin = known.get(group.id());
-      twins.put(
-          group,
-          twin != null
-              ? twin
-              : new Group(group.id(), queries.coordinator(group.id()), group.isShare(), false));
-    }
-    var present =
-        queries.offsets(
-            twins.values().stream()
-                .filter(each -> !each.isShare() || known.containsKey(each.id()))
-                .toList(),
-            false);
-    IOException failure = null;
-    for (Map.Entry<Group, Group> each : twins.entrySet()) {
-      Map<TopicPartition, Position> changes =
-          changes(each.getKey(), present.getOrDefault(each.getKey().id(), Map.of()), ends, rule);
-      try {
-        if (!changes.isEmpty() && !each.getValue().hasMembers()) {
-          queries.commit(each.getValue(), changes);
-        }
-      } catch (IOException e) {
-        failure = e; // The other groups must not wait for this one.
-      }
-    }
-    if (failure != null) {
-      throw failure;
-    }
+  /// Returns the offsets in the partitions of `ends`, lowered to those.
+  public GroupOffsets within(Map<TopicPartition, Long> ends) {
+    GroupOffsets clamped = new GroupOffsets(new LinkedHashMap<>(), errors);
+    byGroup.forEach(
+        (group, positions) ->
+            positions.forEach(
+                (name, position) -> {
+                  Long end = ends.get(name);
+                  if (end != null) {
+                    clamped.put(
+                        group,
+                        name,
+                        position.offset() <= end
+                            ? position
+                            : new Position(end, -1, position.metadata()));
+                  }
+                }));
+    return clamped;
   }
 
-  private Map<TopicPartition, Position> changes(
-      Group group,
-      Map<TopicPartition, Position> present,
-      Map<TopicPartition, Long> ends,
-      Rule rule) {
-    Map<TopicPartition, Position> changes = new TreeMap<>();
-    byGroup
-        .getOrDefault(group, Map.of())
-        .forEach(
-            (partition, read) -> {
-              Long end = ends.get(partition);
-              if (end != null) {
-                Position source =
-                    read.offset() <= end ? read : new Position(end, -1, read.metadata());
-                Position local = present.get(partition);
-                if (rule.replaces(group, partition, source, local) && !source.equals(local)) {
-                  changes.put(partition, source);
-                }
-              }
-            });
-    return changes;
+  /// Commits these offsets in this cluster where it has none, or lower ones. A group may have read
+  /// on here.
+  public void advance(MirrorServices services) throws IOException, InterruptedException {
+    commitIf(services, (own, present) -> own > present);
+  }
+
+  /// Commits these offsets in this cluster where it has higher ones.
+  public void rewind(MirrorServices services) throws IOException, InterruptedException {
+    commitIf(services, (own, present) -> own < present);
+  }
+
+  private void commitIf(MirrorServices services, BiPredicate<Long, Long> replaces)
+      throws IOException, InterruptedException {
+    GroupQueries local = new GroupQueries(services.local());
+    List<Group> twins = new ArrayList<>();
+    for (Group group : byGroup.keySet()) {
+      twins.add(local.twin(group));
+    }
+    GroupQueries.Found found = local.offsets(twins, false);
+    GroupOffsets changes = new GroupOffsets(new LinkedHashMap<>(), found.errors()).complete();
+    byGroup.forEach(
+        (group, positions) ->
+            positions.forEach(
+                (name, position) -> {
+                  Position present = found.offsets().getOrDefault(group.id(), Map.of()).get(name);
+                  if (replaces.test(position.offset(), present == null ? -1 : present.offset())) {
+                    changes.put(group, name, position);
+                  }
+                }));
+    changes.commit(services.local(), services.host().tasks());
+  }
+
+  /// Commits these offsets for the groups that have no members in a cluster. One that fails does
+  /// not keep the others from it.
+  void commit(Brokers cluster, Tasks tasks) throws IOException, InterruptedException {
+    GroupQueries queries = new GroupQueries(cluster);
+    var waiting = new ConcurrentLinkedQueue<>(byGroup.entrySet());
+    AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+    Tasks.Body work =
+        () -> {
+          for (var next = waiting.poll(); next != null; next = waiting.poll()) {
+            try {
+              queries.commit(queries.twin(next.getKey()), next.getValue());
+            } catch (IOException | RuntimeException e) {
+              failure.set(e);
+            }
+          }
+        };
+    List<Tasks.Task> running =
+        Stream.generate(() -> tasks.start("mirror-commits", work))
+            .limit(Math.min(byGroup.size(), MAX_CONCURRENT_COMMITS))
+            .toList();
+    try {
+      for (Tasks.Task task : running) {
+        task.join();
+      }
+    } finally {
+      waiting.clear();
+    }
+    Exception last = failure.get();
+    if (last != null) {
+      throw new IOException(MirrorServices.reason(last), last);
+    }
   }
 }

@@ -5,60 +5,105 @@ import io.millrace.mirror.remote.GroupQueries.Position;
 import io.millrace.protocol.TopicPartition;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Tells from one round to the next in which cluster a group is at work. The higher offset wins,
-/// unless the source's has just been set back. Progress here is written to the source, so that the
-/// group can return there.
-final class OffsetTrends implements GroupOffsets.Rule {
-  private record Key(String group, TopicPartition partition) {}
+/// Decides from one round to the next whose offset a group keeps, the source's or this cluster's.
+/// That is the one which has changed, also by a reset, or else that of the cluster where the group
+/// has members. Without either, only a higher offset of the source is copied.
+final class OffsetTrends {
+  private static final long NONE = -1;
 
-  /// @param isOwed whether the source lacks progress that was made here
-  private record Seen(long source, long local, boolean isOwed) {}
-
-  private Map<Key, Seen> last = new HashMap<>();
-  private Map<Key, Seen> next = new HashMap<>();
-  private Map<Group, Map<TopicPartition, Position>> owed = new LinkedHashMap<>();
-
-  @Override
-  public boolean replaces(
-      Group group, TopicPartition partition, Position source, @Nullable Position local) {
-    Key key = new Key(group.id(), partition);
-    Seen before = last.get(key);
-    if (local == null
-        || source.offset() > local.offset()
-        || (before != null && source.offset() < before.source)) {
-      // If this commit fails, the offset that stays here must not count as progress.
-      next.put(
-          key,
-          new Seen(
-              source.offset(),
-              Math.max(source.offset(), local == null ? -1 : local.offset()),
-              false));
-      return true;
-    }
-    boolean isOwed =
-        before != null
-            && !group.hasMembers()
-            && local.offset() > source.offset()
-            && (before.isOwed || local.offset() > before.local);
-    if (isOwed) {
-      // Some clients commit the leader's epoch, which the source does not know.
-      owed.computeIfAbsent(group, _ -> new TreeMap<>())
-          .put(partition, new Position(local.offset(), -1, local.metadata()));
-    }
-    next.put(key, new Seen(source.offset(), local.offset(), isOwed));
-    return false;
+  private enum Winner {
+    SOURCE,
+    LOCAL,
+    NEITHER
   }
 
-  /// Ends a round, and returns the offsets to commit at the source.
-  Map<Group, Map<TopicPartition, Position>> endRound() {
-    Map<Group, Map<TopicPartition, Position>> due = owed;
-    last = next;
-    next = new HashMap<>();
-    owed = new LinkedHashMap<>();
-    return due;
+  private record Key(String group, TopicPartition partition) {}
+
+  private record Offset(Group group, Position position) {}
+
+  private record Seen(long source, long local, Winner winner) {}
+
+  /// The offsets to commit in each cluster.
+  record Changes(GroupOffsets local, GroupOffsets source) {}
+
+  private Map<Key, Seen> last = Map.of();
+
+  Changes next(GroupOffsets ofSource, GroupOffsets ofLocal) {
+    Map<Key, Offset> source = byKey(ofSource);
+    Map<Key, Offset> local = byKey(ofLocal);
+    Set<Key> keys = new LinkedHashSet<>(source.keySet());
+    keys.addAll(local.keySet());
+    keys.removeIf(
+        key -> ofSource.errors().containsKey(key.group) || ofLocal.errors().containsKey(key.group));
+    Changes changes = new Changes(new GroupOffsets(), new GroupOffsets());
+    Map<Key, Seen> seen = new HashMap<>();
+    for (Key key : keys) {
+      Offset there = source.get(key);
+      Offset here = local.get(key);
+      Winner winner =
+          offset(there) == offset(here) ? Winner.NEITHER : winner(last.get(key), there, here);
+      seen.put(key, new Seen(offset(there), offset(here), winner));
+      if (winner == Winner.SOURCE && there != null && !hasMembers(here)) {
+        changes.local.put(there.group, key.partition, there.position);
+      } else if (winner == Winner.LOCAL && here != null && !hasMembers(there)) {
+        // Some clients commit the leader's epoch, which the source does not know.
+        changes.source.put(
+            here.group, key.partition, new Position(offset(here), -1, here.position.metadata()));
+      }
+    }
+    last = seen;
+    return changes;
+  }
+
+  private static Winner winner(
+      @Nullable Seen before, @Nullable Offset there, @Nullable Offset here) {
+    if (here == null) {
+      return Winner.SOURCE;
+    }
+    // What the last round has copied is no change.
+    boolean isSourceNew =
+        before != null
+            && there != null
+            && offset(there) != before.source
+            && !(before.winner == Winner.LOCAL && offset(there) == before.local);
+    boolean isLocalNew =
+        before != null
+            && offset(here) != before.local
+            && !(before.winner == Winner.SOURCE && offset(here) == before.source);
+    if (isSourceNew != isLocalNew) {
+      return isSourceNew ? Winner.SOURCE : Winner.LOCAL;
+    } else if (hasMembers(here) != hasMembers(there) && !isLocalNew) {
+      return hasMembers(here) ? Winner.LOCAL : Winner.SOURCE;
+    } else if (before != null && !isLocalNew && before.winner != Winner.NEITHER) {
+      return before.winner;
+    }
+    return offset(there) > offset(here)
+        ? Winner.SOURCE
+        : isLocalNew ? Winner.LOCAL : Winner.NEITHER;
+  }
+
+  private static long offset(@Nullable Offset offset) {
+    return offset == null ? NONE : offset.position.offset();
+  }
+
+  private static boolean hasMembers(@Nullable Offset offset) {
+    return offset != null && offset.group.hasMembers();
+  }
+
+  private static Map<Key, Offset> byKey(GroupOffsets offsets) {
+    Map<Key, Offset> all = new LinkedHashMap<>();
+    offsets
+        .byGroup()
+        .forEach(
+            (group, positions) ->
+                positions.forEach(
+                    (name, position) ->
+                        all.put(new Key(group.id(), name), new Offset(group, position))));
+    return all;
   }
 }

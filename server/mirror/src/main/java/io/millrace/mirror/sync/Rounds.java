@@ -4,7 +4,6 @@ import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirrorProgressRecord;
 import io.millrace.metadata.record.MirrorRecord;
 import io.millrace.metadata.record.MirroredTopicRecord;
-import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.remote.Source;
 import io.millrace.mirror.state.MirrorServices;
@@ -32,7 +31,7 @@ final class Rounds {
 
   private final MirrorServices services;
   private final String name;
-  private final OffsetTrends trends = new OffsetTrends();
+  private OffsetTrends trends = new OffsetTrends();
   private @Nullable Round pending;
   private volatile long appliedMs = -1;
 
@@ -58,7 +57,9 @@ final class Rounds {
     if (pending != null && !tryFinish(pending)) {
       return;
     }
-    if (!mirroring().isEmpty()) {
+    if (mirroring().isEmpty()) {
+      trends = new OffsetTrends();
+    } else {
       Round round = begin();
       pending = round;
       services.clock().sleep(Duration.ofMillis(50));
@@ -74,7 +75,7 @@ final class Rounds {
     Source source = services.sources().of(name);
     MirrorRecord mirror = services.store().mirror(name);
     long startedMs = services.clock().wallMs();
-    GroupOffsets offsets = GroupOffsets.read(source, mirror, mirroring(), false);
+    GroupOffsets offsets = GroupOffsets.read(source, mirror, mirroring());
     long settledMs = new SettledTime(source, services.clock()).await();
     // Those transactions may have written to partitions that are new.
     new TopicSync(services, mirror, source).run(false);
@@ -141,12 +142,20 @@ final class Rounds {
   private void commit(Round round) throws IOException, InterruptedException {
     // A failover that has begun before the progress was recorded cuts at the earlier one.
     round.ends.keySet().retainAll(new HashSet<>(MirrorStore.partitions(mirroring())));
-    round.offsets.commit(services.local(), round.ends, trends);
-    appliedMs = round.startedMs;
-    for (var owed : trends.endRound().entrySet()) {
-      if (!services.store().mirror(name).isReadOnly()) {
-        new GroupQueries(services.sources().of(name)).commit(owed.getKey(), owed.getValue());
+    MirrorRecord mirror = services.store().mirror(name);
+    List<MirroredTopicRecord> topics =
+        mirroring().stream().filter(each -> each.sinceOffset() <= round.metadataOffset).toList();
+    GroupOffsets local = GroupOffsets.read(services.local(), mirror, topics);
+    OffsetTrends.Changes changes = trends.next(round.offsets.within(round.ends), local);
+    try {
+      changes.local().commit(services.local(), services.host().tasks());
+      appliedMs = round.startedMs;
+    } finally {
+      if (!mirror.isReadOnly()) {
+        changes.source().commit(services.sources().of(name), services.host().tasks());
       }
     }
+    round.offsets.complete();
+    local.complete();
   }
 }

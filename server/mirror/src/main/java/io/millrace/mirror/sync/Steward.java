@@ -219,6 +219,6 @@ public final class Steward {
       LOG.warn("A promotion of mirror '{}' has not ended, and is rolled back", name);
       services.store().move(abandoned, MirrorState.MIRRORING);
     }
-    new Truncations(services, name).finish();
+    new Truncations(services, name).finish(false);
   }
 }

@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the source's topics with the mirrored ones: it finds new topics and partitions, changed
@@ -45,6 +46,7 @@ public final class TopicSync {
   private final MirrorServices services;
   private final MirrorRecord mirror;
   private final Brokers source;
+  private final Map<TopicPartition, Long> starts = new HashMap<>();
   private final List<String> notes = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
@@ -145,6 +147,7 @@ public final class TopicSync {
                 }
               } else if (!mirror.isStopped()
                   && !topic.isInternal()
+                  && !isTakenOver(image, topic.topicId())
                   && selects(name)
                   && !topic.partitions().isEmpty()) {
                 MirroredTopicRecord created = newTopic(name, topic);
@@ -154,6 +157,7 @@ public final class TopicSync {
             });
     Map<String, DescribeConfigsResult> settings =
         settings(wanted.stream().filter(each -> readsAllSettings || each.version() == 0).toList());
+    readStarts(wanted, view);
     List<MirroredTopicRecord> changed = new ArrayList<>();
     for (MirroredTopicRecord before : wanted) {
       try {
@@ -170,6 +174,35 @@ public final class TopicSync {
       }
     }
     return changed;
+  }
+
+  private static boolean isTakenOver(ClusterImage image, Uuid id) {
+    return image.topic(id).isEmpty()
+        && image.mirrors().topics().containsKey(id)
+        && !image.mirrors().isMirrored(id);
+  }
+
+  /// Reads the start offsets of all new partitions at once. Those that it leaves out are read topic
+  /// by topic, so that an error concerns only one.
+  private void readStarts(List<MirroredTopicRecord> topics, ClusterView view)
+      throws InterruptedException {
+    List<TopicPartition> added =
+        topics.stream()
+            .flatMap(
+                topic ->
+                    IntStream.range(
+                            topic.partitions().size(),
+                            Objects.requireNonNull(view.topics().get(topic.name()))
+                                .partitions()
+                                .size())
+                        .mapToObj(index -> new TopicPartition(topic.name(), index)))
+            .filter(name -> view.findLed(name) != null)
+            .toList();
+    try {
+      starts.putAll(new LogQueries(source).starts(added));
+    } catch (IOException _) {
+      starts.clear();
+    }
   }
 
   /// The record of a topic that has none yet, without partitions and settings.
@@ -230,15 +263,16 @@ public final class TopicSync {
         partitions.set(index, partitions.get(index).toBuilder().sourceEpoch(epoch).build());
       }
     }
-    new LogQueries(source)
-        .starts(added)
-        .forEach(
-            (name, start) ->
-                partitions.add(
-                    MirroredPartition.builder()
-                        .sourceEpoch(topic.partitions().get(name.partition()).leaderEpoch())
-                        .startOffset(start)
-                        .build()));
+    if (!starts.keySet().containsAll(added)) {
+      starts.putAll(new LogQueries(source).starts(added));
+    }
+    for (TopicPartition name : added) {
+      partitions.add(
+          MirroredPartition.builder()
+              .sourceEpoch(topic.partitions().get(name.partition()).leaderEpoch())
+              .startOffset(starts.getOrDefault(name, 0L))
+              .build());
+    }
     return after.partitions(partitions).build();
   }
 

@@ -1,5 +1,7 @@
 package io.millrace.mirror.sync;
 
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Partition;
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
@@ -26,22 +28,31 @@ public record Truncations(MirrorServices services, String mirror) {
   }
 
   /// Moves the topics on whose truncation is done. Throws if one is left.
-  public void finish() throws IOException, InterruptedException {
+  ///
+  /// A log that is copied again has the same epochs as before, so a replica that is away would not
+  /// notice the truncation. Therefore mirroring continues only when all are in sync.
+  ///
+  /// @param isUrgent whether a failover follows, which does not wait for that
+  public void finish(boolean isUrgent) throws IOException, InterruptedException {
     List<MirroredTopicRecord> topics =
         services.store().topics(mirror, MirrorState.TRUNCATING::equals);
     if (topics.isEmpty()) {
       return;
     }
+    ClusterImage image = services.image();
     Probe probe = Probe.of(services, mirror);
     List<MirroredTopicRecord> done = new ArrayList<>();
     List<TopicPartition> waiting = new ArrayList<>();
     for (MirroredTopicRecord topic : topics) {
+      boolean needsAll = !isUrgent && topic.nextState() == MirrorState.MIRRORING.code();
       List<TopicPartition> own =
           MirrorStore.partitions(List.of(topic)).stream()
+              .filter(name -> topic.partitions().get(name.partition()).truncateTo() >= 0)
               .filter(
                   name ->
-                      !isDone(
-                          topic.partitions().get(name.partition()), probe.partitions().get(name)))
+                      !isAgreed(probe.partitions().get(name))
+                          || (needsAll
+                              && image.partition(name).filter(Partition::isFullyInSync).isEmpty()))
               .toList();
       waiting.addAll(own);
       if (own.isEmpty()) {
@@ -60,11 +71,11 @@ public record Truncations(MirrorServices services, String mirror) {
       throw new IOException(
           "the replicas of "
               + waiting.getFirst()
-              + " have not truncated their logs yet. The cluster continues by itself");
+              + " have not truncated their logs yet. The cluster continues when all are in sync");
     }
   }
 
-  private static boolean isDone(MirroredPartition wanted, @Nullable ProbedPartition probed) {
-    return wanted.truncateTo() < 0 || (probed != null && probed.isAgreed());
+  private static boolean isAgreed(@Nullable ProbedPartition probed) {
+    return probed != null && probed.isAgreed();
   }
 }

@@ -39,7 +39,7 @@ public final class MirrorOperations {
     this.operations = operations;
   }
 
-  /// @param name empty for all mirrors
+  /// Describes one mirror, or all if the name is empty.
   public List<DescribedMirror> describe(String name) throws IOException {
     var response =
         (DescribeMirrorsResponse)

@@ -101,6 +101,11 @@ final class StoredState {
   private long validEnd() throws FencedException, InterruptedException {
     int lastLeaderEpoch = retry(this::summarize).epochs().leaderEpoch();
     long end = lastLeaderEpoch < 0 ? -1 : led.log().endOffsetForEpoch(lastLeaderEpoch).endOffset();
+    if (led.isMirrored()
+        && lastLeaderEpoch >= 0
+        && lastLeaderEpoch < led.registration().uncleanEpoch()) {
+      end = led.replica().mirrorCut(); // The log has only the epochs of its source.
+    }
     return Math.max(led.log().firstOffset(), end < 0 ? led.log().logEndOffset() : end);
   }
 

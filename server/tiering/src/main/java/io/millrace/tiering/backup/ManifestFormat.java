@@ -4,10 +4,11 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.StoredSettings;
 import io.millrace.metadata.log.RecordFrame;
-import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.ConfigRecord;
 import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.MirrorProgressRecord;
+import io.millrace.metadata.record.MirrorRecord;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -62,7 +63,8 @@ final class ManifestFormat {
   static boolean isSecret(MetadataRecord record) {
     // A mirror has the credentials for its source. Its topics are restored as ordinary ones.
     return record instanceof DelegationTokenRecord
-        || Mirrors.isOfMirror(record)
+        || record instanceof MirrorRecord
+        || record instanceof MirrorProgressRecord
         || (record instanceof ConfigRecord setting
             && StoredSettings.mayBeSecret(
                 ConfigResource.Type.forId(setting.resourceType()), setting.name()));

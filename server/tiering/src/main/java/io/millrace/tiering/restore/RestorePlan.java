@@ -176,7 +176,9 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
 
   private static long assignedIn(ClusterImage image, Topic topic, int index) {
     PartitionArchive archive = image.archive().of(topic.id(), index);
-    return Math.max(archive.end(), archive.restored().nextOffset());
+    long afterFailover =
+        image.mirrors().partition(topic.id(), index).map(each -> each.nextOffset()).orElse(-1L);
+    return Math.max(afterFailover, Math.max(archive.end(), archive.restored().nextOffset()));
   }
 
   private static void noteGaps(Topic topic, Config config, Backup backup) {
@@ -185,6 +187,13 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
             .mapToLong(PartitionArchive::completeMs)
             .min()
             .orElse(PartitionArchive.FOLLOWS_LOG);
+    if (backup.image().mirrors().isMirrored(topic.id())) {
+      backup
+          .findings()
+          .note(
+              "Topic '%s' was mirrored, and is restored without its mirror. Its last transactions may be incomplete"
+                  .formatted(topic.name()));
+    }
     String name = "Topic '" + topic.name() + "' has only the records ";
     if (config.get(TopicKeys.REMOTE_LOG_COPY_DISABLE)) {
       backup.findings().gap(name + "from before remote.log.copy.disable=true");
