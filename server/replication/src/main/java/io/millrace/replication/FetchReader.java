@@ -7,11 +7,7 @@ package io.millrace.replication;
 /// @param mayReadFollowers whether a follower may serve the fetch (KIP-392)
 /// @param rack the rack of the consumer, empty if unknown
 public record FetchReader(
-    int replicaId,
-    long brokerEpoch,
-    boolean mayReadFollowers,
-    String rack,
-    boolean readsEmptyBatches) {
+    int replicaId, long brokerEpoch, boolean mayReadFollowers, String rack, boolean isMirror) {
   static final int CONSUMER_ID = -1;
 
   /// A consumer that reads from leaders only.
@@ -26,7 +22,7 @@ public record FetchReader(
   }
 
   public static FetchReader replica(int brokerId, long brokerEpoch) {
-    return new FetchReader(brokerId, brokerEpoch, false, "", true);
+    return new FetchReader(brokerId, brokerEpoch, false, "", false);
   }
 
   public boolean isReplica() {

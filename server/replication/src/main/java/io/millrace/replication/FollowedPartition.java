@@ -474,6 +474,14 @@ public final class FollowedPartition implements HostedPartition {
   /// that this replica has.
   @GuardedBy("lock")
   private Progress reset(long leaderStart) throws IOException {
+    if (isMirrored()
+        && leaderStart >= 0
+        && leaderStart < log.logEndOffset()
+        && lastFetchedEpoch() < 0) {
+      // A mirror has truncated its leader, and this log has no epoch that would show where.
+      replica.resetTo(0);
+      return Progress.CONTINUE;
+    }
     if (leaderStart <= log.logEndOffset()) {
       // The leader did not report its log start offset, or the fetch offset is not below it.
       return Progress.RETRY;

@@ -4,6 +4,7 @@ import io.millrace.host.Deadline;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.log.ConsumerReads;
+import io.millrace.storage.log.MirrorReads;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
@@ -387,7 +388,11 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     long offset = position.fetchOffset();
     readFrom = offset;
     int most = Math.max(0, maxBytes);
-    return session.reader().readsEmptyBatches()
+    if (session.reader().isMirror()) {
+      return MirrorReads.read(current.log(), offset, most, end, atLeastOneBatch)
+          .map(slice -> count(slice, true, limits));
+    }
+    return session.reader().isReplica()
         ? current
             .log()
             .read(offset, most, end, atLeastOneBatch)

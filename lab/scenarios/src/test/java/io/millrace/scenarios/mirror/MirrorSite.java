@@ -48,20 +48,20 @@ import java.util.stream.Collectors;
 
 /// One of two clusters, and what its operator and its clients do. Methods that wait are called
 /// between the steps of the simulation.
-final class MirrorSite {
+public final class MirrorSite {
   static final String MIRROR = "m";
   static final Duration LIMIT = Duration.ofMinutes(2);
 
   final Simulation simulation;
   final String name;
-  final SimulatedCluster cluster;
+  public final SimulatedCluster cluster;
   final SimulatedHost operator;
 
   /// They see the connections to the other cluster that are opened from now on.
   final List<Tap> taps = new ArrayList<>();
 
-  /// @param name four letters
-  MirrorSite(Simulation simulation, String name, int nodes, String... changes) {
+  /// Starts a cluster, whose name has four characters.
+  public MirrorSite(Simulation simulation, String name, int nodes, String... changes) {
     this.simulation = simulation;
     this.name = name;
     this.operator = simulation.host("operator-" + name);
@@ -118,7 +118,7 @@ final class MirrorSite {
   }
 
   /// Runs a step of a client. Its failure becomes an `IllegalStateException` with the same message.
-  <T> T ask(ClusterFixture.Step<T> step) {
+  public <T> T ask(ClusterFixture.Step<T> step) {
     List<T> result = new ArrayList<>();
     List<Exception> failure = new ArrayList<>();
     Tasks.Task task =
@@ -146,7 +146,7 @@ final class MirrorSite {
     return result.getFirst();
   }
 
-  void run(ClusterFixture.Action action) {
+  public void run(ClusterFixture.Action action) {
     var _ =
         ask(
             client -> {
@@ -169,7 +169,7 @@ final class MirrorSite {
     return new ClusterOperations(Machinery.of(client)).mirrors();
   }
 
-  static AlterMirrorRequest.Builder command(String action) {
+  public static AlterMirrorRequest.Builder command(String action) {
     return AlterMirrorRequest.builder().name(MIRROR).action(action).quietMs(1_000);
   }
 
@@ -179,7 +179,7 @@ final class MirrorSite {
 
   /// Returns the output of a command.
   @CanIgnoreReturnValue
-  String order(AlterMirrorRequest.Builder command) {
+  public String order(AlterMirrorRequest.Builder command) {
     List<String> lines = new ArrayList<>();
     run(
         client ->
@@ -193,7 +193,7 @@ final class MirrorSite {
     return String.join("\n", lines);
   }
 
-  DescribedMirror status() {
+  public DescribedMirror status() {
     return ask(client -> mirrors(client).describe(MIRROR).getFirst());
   }
 

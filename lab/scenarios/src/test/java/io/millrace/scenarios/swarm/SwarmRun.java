@@ -62,6 +62,10 @@ public final class SwarmRun {
     }
     features.add(new NodesFeature(world));
     addIf(50, () -> new WritePathFeature(world));
+    if (world.simulation().seed() >= MirrorFeature.FIRST_SEED
+        && world.simulation().seed() % 2 == 0) {
+      features.add(new MirrorFeature(world));
+    }
     SortedMap<String, SimulatedProgram.Body> bodies =
         new TreeMap<>(Map.of(OPERATOR, this::operate));
     for (Feature feature : features) {

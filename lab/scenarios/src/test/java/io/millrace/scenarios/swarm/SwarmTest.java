@@ -1,5 +1,7 @@
 package io.millrace.scenarios.swarm;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.broker.fixture.SimulatedSeeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,5 +15,11 @@ class SwarmTest {
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)
   void allFeaturesAreRightTogether() throws Exception {
     SimulatedSeeds.check(SwarmRun.class, SEEDS, SwarmRun::run);
+  }
+
+  @Test
+  @Timeout(SimulatedSeeds.LIMIT_SECONDS)
+  void aMirrorFollows() {
+    assertThat(SwarmRun.run(MirrorFeature.FIRST_SEED).summary()).contains("mirror audit");
   }
 }

@@ -57,6 +57,12 @@ public record PartitionArchive(
     return extents.isEmpty() ? -1 : extents.getLast().openFrom();
   }
 
+  /// The first offset of the extent that has `offset`; the end if none does.
+  public long extentStart(long offset) {
+    int index = indexOf(offset);
+    return index == extents.size() ? end() : Math.max(start, extents.get(index).baseOffset());
+  }
+
   /// The index of the first extent that ends above `offset`; the number of extents if none does.
   public int indexOf(long offset) {
     int low = 0;

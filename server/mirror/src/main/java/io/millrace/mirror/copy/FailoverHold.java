@@ -8,8 +8,8 @@ import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.Segment;
 
-/// Keeps compaction away from the records that a failover may cut off ([TransactionCut]). If they
-/// replaced earlier ones, their keys would be left without a value.
+/// Keeps compaction and local retention away from the records that a failover may cut off
+/// ([TransactionCut]). If they replaced earlier ones, their keys would be left without a value.
 record FailoverHold(CommittedMetadata metadata, PartitionLog log) implements CompactionHolds.Hold {
   /// Records are older than their commit marker, by the default of `transaction.max.timeout.ms` at
   /// most.
@@ -21,6 +21,11 @@ record FailoverHold(CommittedMetadata metadata, PartitionLog log) implements Com
   }
 
   @Override
+  public long localFrom() {
+    return recordsFrom();
+  }
+
+  @Override
   public long recordsFrom() {
     Mirrors mirrors = metadata.committed().mirrors();
     MirroredTopicRecord topic = mirrors.topics().get(log.topicId());
@@ -29,7 +34,9 @@ record FailoverHold(CommittedMetadata metadata, PartitionLog log) implements Com
             ? -1
             : mirrors.withProgress(topic).settledMs();
     if (settledMs < 0
-        || log.activeProducers().stream().noneMatch(each -> each.coordinatorEpoch() >= 0)) {
+        || log.activeProducers().stream()
+            .noneMatch(
+                each -> each.coordinatorEpoch() >= 0 || each.transactionStartOffset() >= 0)) {
       return CompactionHolds.NONE;
     }
     return log.view().segments().toList().stream()

@@ -359,10 +359,6 @@ public final class PartitionCopy {
           .endOffset(log.logEndOffset())
           .cut(log.logEndOffset())
           .lastEpoch(lastEpoch())
-          .compactedBelow(
-              log.config().retention().isCompacting()
-                  ? log.view().segments().active().baseOffset()
-                  : -1)
           .mayLackTombstones(topic != null && mayLackTombstones(topic))
           .isAgreed(partition.isAgreed())
           .hasTransactions(hasTransactions)

@@ -5,6 +5,7 @@ import io.millrace.listeners.access.Operation;
 import io.millrace.listeners.route.Guard;
 import io.millrace.listeners.route.Route;
 import io.millrace.metadata.Partition;
+import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.copy.Copies;
@@ -28,6 +29,7 @@ import io.millrace.protocol.message.SettleTransactionsRequest;
 import io.millrace.protocol.message.SettleTransactionsResponse;
 import io.millrace.protocol.message.VerifyMirrorRequest;
 import io.millrace.protocol.message.VerifyMirrorResponse;
+import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,11 +108,26 @@ record MirrorRoutes(MirrorServices services, Copies copies, Workers workers) {
           isCut
               ? TransactionCut.find(copy.partition().log(), copy.probe(), request.settledMs())
               : copy.probe();
+      requireOnDisk(copy.partition().log(), probed);
       if (copy.partition().isSurelyLed()) {
         partitions.add(probed);
       }
     }
     return workers.report(request.name()).toBuilder().partitions(partitions).build();
+  }
+
+  /// A cut drops the whole extent that it falls into.
+  private void requireOnDisk(PartitionLog log, ProbedPartition probed) throws IOException {
+    PartitionArchive archive = services.image().archive().of(log.topicId(), probed.partition());
+    if (probed.cut() < probed.endOffset()
+        && archive.isTiered()
+        && archive.extentStart(probed.cut()) < log.logStartOffset()) {
+      throw new IOException(
+          log.partition()
+              + " cannot be cut at offset "
+              + probed.cut()
+              + ", which only the object store has.");
+    }
   }
 
   private ApiMessage settle() throws IOException, InterruptedException {

@@ -53,7 +53,8 @@ record Failover(Operation operation) {
         operation.request.keepsAll()
             ? -1
             : topics.stream().mapToLong(MirroredTopicRecord::settledMs).max().orElse(-1);
-    long completeMs = operation.services.image().mirrors().progressOf(operation.name).completeMs();
+    long completeMs =
+        topics.stream().mapToLong(MirroredTopicRecord::completeMs).max().orElseThrow();
     Probe probe = cuts(MirrorStore.partitions(topics), settledMs);
     List<MirroredTopicRecord> records = new ArrayList<>();
     List<String> lines = new ArrayList<>();

@@ -84,7 +84,7 @@ record Realignment(Operation operation) {
     operation.warnings.addAll(warnings);
   }
 
-  private static MirroredPartition plan(
+  private MirroredPartition plan(
       TopicPartition name,
       MirroredPartition before,
       ProbedPartition copy,
@@ -102,7 +102,9 @@ record Realignment(Operation operation) {
           .lostFrom(cut)
           .nextOffset(Math.max(before.nextOffset(), copy.endOffset()));
     }
-    if (cut < copy.compactedBelow() || copy.mayLackTombstones()) {
+    // On any replica, the truncated records may have replaced earlier ones.
+    if ((cut < copy.endOffset() && operation.services.isCompacted(name.topic()))
+        || copy.mayLackTombstones()) {
       warnings.add(
           name + " is compacted, and may differ from the source in any key. It is copied anew");
       after.truncateTo(0).startOffset(sourceStart);

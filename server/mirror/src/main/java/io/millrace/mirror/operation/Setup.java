@@ -206,6 +206,7 @@ record Setup(Operation operation) {
         records.add(
             sync.newTopic(described.name(), there).toBuilder()
                 .version(before == null ? 0 : before.version())
+                .settings(before == null ? List.of() : before.settings())
                 .state(MirrorState.HALTED.code())
                 .reason(REVERSING)
                 .completeMs(described.sinceMs())

@@ -1,7 +1,6 @@
 package io.millrace.mirror.operation;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.config.TopicKeys;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.remote.BatchComparison;
 import io.millrace.mirror.remote.LogQueries;
@@ -43,14 +42,7 @@ public final class Verification {
     } else if (from >= source.end(there)) {
       return result.difference("the source has no records from offset " + from + " on").build();
     }
-    boolean isCompacted =
-        services
-            .broker()
-            .node()
-            .settings()
-            .topic(image, request.topic())
-            .get(TopicKeys.CLEANUP_POLICY)
-            .contains("compact");
+    boolean isCompacted = services.isCompacted(request.topic());
     var found =
         BatchComparison.of(
             source.read(there, from), local.read(here, from), from, request.endOffset());

@@ -35,6 +35,9 @@ public record LogQueries(Brokers cluster) {
   private static final long EARLIEST = -2;
   private static final int FETCH_BYTES = 4 << 20;
 
+  /// The version that has tagged fields, and still names topics.
+  private static final int TAGGED_FETCH = 12;
+
   /// The high watermarks.
   public SortedMap<TopicPartition, Long> ends(Collection<TopicPartition> partitions)
       throws IOException, InterruptedException {
@@ -141,15 +144,17 @@ public record LogQueries(Brokers cluster) {
             .fetchOffset(offset)
             .partitionMaxBytes(FETCH_BYTES);
     var topic = FetchTopic.builder().topic(name.topic()).partitions(List.of(partition.build()));
+    int leader = cluster.view().led(name).leaderId();
     var request =
         FetchRequest.builder()
+            .emptyBatches(
+                cluster.version(leader, ApiKey.FETCH, TAGGED_FETCH) == TAGGED_FETCH ? 1 : -1)
             .maxWaitMs((int) Brokers.TIMEOUT.toMillis() / 2)
             .minBytes(1)
             .topics(List.of(topic.build()))
             .build();
     try (FetchResponse response =
-        cluster.call(
-            cluster.view().led(name).leaderId(), ApiKey.FETCH, 12, request, FetchResponse.class)) {
+        cluster.call(leader, ApiKey.FETCH, TAGGED_FETCH, request, FetchResponse.class)) {
       cluster.check(response.errorCode(), name);
       // A response that a quota has throttled has no topics.
       if (response.responses().isEmpty()) {

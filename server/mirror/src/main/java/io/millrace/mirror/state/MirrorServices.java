@@ -6,6 +6,7 @@ import io.millrace.host.Clock;
 import io.millrace.host.Host;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.Config;
+import io.millrace.metadata.config.TopicKeys;
 import io.millrace.mirror.remote.Brokers;
 import io.millrace.mirror.remote.LocalBrokers;
 import io.millrace.mirror.remote.Sources;
@@ -42,6 +43,15 @@ public record MirrorServices(
   /// This broker's current settings.
   public Config settings() {
     return broker.node().settings().effective(image());
+  }
+
+  public boolean isCompacted(String topic) {
+    return broker
+        .node()
+        .settings()
+        .topic(image(), topic)
+        .get(TopicKeys.CLEANUP_POLICY)
+        .contains("compact");
   }
 
   public Backoff backoff(Logger log, String operation) {

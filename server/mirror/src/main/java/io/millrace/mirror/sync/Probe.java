@@ -6,6 +6,7 @@ import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ProbeMirrorRequest;
 import io.millrace.protocol.message.ProbeMirrorResponse;
 import io.millrace.protocol.message.ProbeMirrorResponse.ProbedPartition;
@@ -50,7 +51,9 @@ public record Probe(
               services
                   .local()
                   .call(broker.id(), ApiKey.PROBE_MIRROR, 0, request, ProbeMirrorResponse.class);
-          services.local().check(response.errorCode(), "mirror '" + mirror + "'");
+          if (response.errorCode() != ErrorCode.NONE.code()) {
+            throw new IOException(response.errorMessage());
+          }
           response.partitions().forEach(each -> addIfCurrent(image, each, partitions));
           problems.addAll(response.problems());
           ofSteward = broker.id() == Steward.broker(image) ? response : ofSteward;

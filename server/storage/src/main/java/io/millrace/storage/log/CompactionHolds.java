@@ -21,6 +21,11 @@ public final class CompactionHolds {
     default long recordsFrom() {
       return NONE;
     }
+
+    /// The offset from which a tiered log may yet be truncated, so that its records stay on disk.
+    default long localFrom() {
+      return NONE;
+    }
   }
 
   /// Adds a hold, or replaces the one with that name.
@@ -34,5 +39,9 @@ public final class CompactionHolds {
 
   public long recordsFrom() {
     return holds.values().stream().mapToLong(Hold::recordsFrom).min().orElse(NONE);
+  }
+
+  public long localFrom() {
+    return holds.values().stream().mapToLong(Hold::localFrom).min().orElse(NONE);
   }
 }

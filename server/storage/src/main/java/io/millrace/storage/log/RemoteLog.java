@@ -35,6 +35,10 @@ public interface RemoteLog {
   /// The aborted transactions that end in the store, and may have records in this range.
   Read<List<AbortedTransaction>> abortedTransactions(long from, long bound) throws IOException;
 
+  /// Whether transactions in this range may count as aborted without an abort marker, because of a
+  /// restore or of lost records.
+  boolean hasUnmarkedAborts(long from, long bound);
+
   /// The first record below `bound` whose timestamp is at or after `timestamp`.
   Read<Optional<TimestampAndOffset>> offsetForTimestamp(long timestamp, long bound)
       throws IOException;

@@ -110,6 +110,13 @@ public record RemoteLogs(
     }
 
     @Override
+    public boolean hasUnmarkedAborts(long from, long bound) {
+      return log.archive().restored().undone().stream()
+              .anyMatch(each -> each.firstOffset() < bound && each.lastOffset() >= from)
+          || log.archive().extents().stream().anyMatch(Extent::isSkipped);
+    }
+
+    @Override
     public int epochAt(long offset) {
       List<Extent> extents = log.archive().extents();
       int index = log.archive().indexOf(offset);

@@ -1,6 +1,7 @@
 package io.millrace.tiering.upload;
 
 import io.millrace.replication.HostedPartition;
+import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
 import java.io.IOException;
@@ -47,10 +48,23 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
     if (policy.isTiered() && !policy.isCopyDisabled()) {
       // Only the local log can tell how a transaction ends that is still open in the store.
       long uploaded = remote.openFrom() < 0 ? remote.endOffset() : remote.openFrom();
-      long bound = Math.min(uploaded, reliableEnd.applyAsLong(log));
+      long bound = Math.min(Math.min(uploaded, heldFrom(log)), reliableEnd.applyAsLong(log));
       log.reshaping()
           .deleteUploaded(
               policy.localRetention(log.config().retention()), bound, context.clock().wallMs());
     }
+  }
+
+  /// A truncation drops whole extents, and the local log has to replace them.
+  private long heldFrom(PartitionLog log) {
+    long offset = log.reshaping().holds().localFrom();
+    return offset == CompactionHolds.NONE
+        ? offset
+        : context
+            .catalog()
+            .committed()
+            .archive()
+            .of(log.topicId(), log.partition().partition())
+            .extentStart(offset);
   }
 }
