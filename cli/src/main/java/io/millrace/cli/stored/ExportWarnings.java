@@ -59,20 +59,18 @@ final class ExportWarnings {
               .formatted(open.size(), open.getFirst().partition()));
     }
     List<ExportPlan.Log> restored =
-        plan.logs()
-            .filter(
-                log ->
-                    log.endOffset()
-                        < image
-                            .archive()
-                            .of(log.topicId(), log.partition().partition())
-                            .restored()
-                            .nextOffset())
-            .toList();
+        plan.logs().filter(log -> log.endOffset() < firstUnusedOffset(image, log)).toList();
     if (!restored.isEmpty()) {
       lines.add(
-          "%d partitions, such as %s, have had no record since a restore. Kafka may assign offsets that the lost cluster had used: to prevent that, write a record to each and export again."
+          "%d partitions, such as %s, have had no record since a restore or a failover. Kafka may assign offsets that the lost cluster had used: to prevent that, write a record to each and export again."
               .formatted(restored.size(), restored.getFirst().partition()));
     }
+  }
+
+  private static long firstUnusedOffset(ClusterImage image, ExportPlan.Log log) {
+    int index = log.partition().partition();
+    return Math.max(
+        image.archive().of(log.topicId(), index).restored().nextOffset(),
+        image.mirrors().partition(log.topicId(), index).map(each -> each.nextOffset()).orElse(-1L));
   }
 }

@@ -110,6 +110,7 @@ final class LosingASiteTest extends TwoSites {
   @Test
   void theOldSiteSetsItsTailAsideAndTakesItsTopicsBack() throws IOException {
     start();
+    east.set("a", "retention.ms", "3600000", "max.message.bytes", "5000");
     east.commit("readers", A, 1);
     mirror();
     assertThatThrownBy(() -> east.order(command("reverse", west)))
@@ -119,6 +120,12 @@ final class LosingASiteTest extends TwoSites {
     east.commit("readers", A, 3);
     west.order(command("failover"));
     west.write("a", "west");
+    west.run(
+        client ->
+            client
+                .admin()
+                .settings()
+                .change(SettingsOf.TOPIC, "a", Map.of("retention.ms", Optional.empty())));
     simulation.network().healAll();
 
     assertThat(east.order(command("reverse", west)))
@@ -133,6 +140,10 @@ final class LosingASiteTest extends TwoSites {
     assertThat(west.read("a"))
         .containsExactly("0=x", "1=y", "1000000002=west", "1000000003=east")
         .isEqualTo(east.read("a"));
+    for (MirrorSite site : List.of(east, west)) {
+      assertThat(site.cluster.image().config(ConfigResource.topic("a")))
+          .isEqualTo(Map.of("max.message.bytes", "5000"));
+    }
     assertThat(east.offsets("readers")).isEqualTo(Map.of(A, 1L));
     assertThat(east.cluster.node(1).host().disk().list(Path.of("/data")))
         .anyMatch(each -> each.endsWith("-truncated"));

@@ -29,11 +29,22 @@ record Failover(Operation operation) {
   private static final long MAX_CUT_MS = 60_000;
 
   void run() throws IOException, InterruptedException {
+    long coveredOffset =
+        operation.services.image().mirrors().progressOf(operation.name).metadataOffset();
+    for (MirroredTopicRecord topic :
+        operation.topics(
+            state -> state == MirrorState.MIRRORING || state == MirrorState.TRUNCATING)) {
+      if (topic.sinceOffset() > coveredOffset || MirrorState.TRUNCATING.isOf(topic)) {
+        operation.warnings.add(
+            "Topic '%s' may not have caught up since it was added or resumed, whatever its age says"
+                .formatted(topic.name()));
+      }
+    }
     Truncations truncations = new Truncations(operation.services, operation.name);
     operation.insist(
         () -> {
           operation.setStopped(true);
-          truncations.finish(true);
+          truncations.finish(operation.topics(MirrorState.TRUNCATING::equals), true);
           operation
               .store()
               .move(
@@ -41,7 +52,8 @@ record Failover(Operation operation) {
                   MirrorState.FAILING_OVER);
           decide(operation.topics(MirrorState.FAILING_OVER::equals));
         });
-    operation.insist(() -> truncations.finish(true));
+    operation.insist(
+        () -> truncations.finish(operation.topics(MirrorState.TRUNCATING::equals), true));
   }
 
   private void decide(List<MirroredTopicRecord> topics) throws IOException, InterruptedException {

@@ -29,7 +29,12 @@ record Realignment(Operation operation) {
     if (!topics.isEmpty()) {
       truncate(topics);
     }
-    operation.insist(() -> new Truncations(operation.services, operation.name).finish(false));
+    operation.insist(
+        () ->
+            new Truncations(operation.services, operation.name)
+                .finish(
+                    operation.store().topics(operation.name, MirrorState.TRUNCATING::equals),
+                    false));
   }
 
   private void truncate(List<MirroredTopicRecord> topics) throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package io.millrace.mirror.operation;
 
 import io.millrace.metadata.Acl;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.Features;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.log.RecordFrame;
@@ -15,6 +16,7 @@ import io.millrace.mirror.remote.Source;
 import io.millrace.mirror.state.Patterns;
 import io.millrace.mirror.state.Refusal;
 import io.millrace.mirror.sync.AccessSync;
+import io.millrace.mirror.sync.TopicSettings;
 import io.millrace.mirror.sync.TopicSync;
 import io.millrace.protocol.message.AlterMirrorRequest;
 import io.millrace.protocol.message.ApiKey;
@@ -206,7 +208,7 @@ record Setup(Operation operation) {
         records.add(
             sync.newTopic(described.name(), there).toBuilder()
                 .version(before == null ? 0 : before.version())
-                .settings(before == null ? List.of() : before.settings())
+                .settings(TopicSettings.vitalOf(image.config(ConfigResource.topic(topic.name()))))
                 .state(MirrorState.HALTED.code())
                 .reason(REVERSING)
                 .completeMs(described.sinceMs())

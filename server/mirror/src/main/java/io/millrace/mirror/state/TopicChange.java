@@ -180,6 +180,9 @@ public final class TopicChange {
 
   /// Applies only what has changed at the source, so that an operator's changes here stay.
   private void configure(Topic topic) throws Refusal {
+    if (MirrorState.HALTED.isOf(wanted)) {
+      return; // `reverse` proposes the settings that the topic has, and not the source's.
+    }
     List<CopiedSetting> earlier = before == null ? List.of() : before.settings();
     Map<String, Edit> edits = new TreeMap<>();
     earlier.stream()

@@ -85,7 +85,11 @@ public final class AccessSync {
   }
 
   private void planAcls() throws IOException, InterruptedException {
-    Set<Acl> wanted = enforceable(readAcls(), notes);
+    Optional<List<Acl>> read = readAcls();
+    if (read.isEmpty()) {
+      return; // One broker without an authorizer must not remove the copied ones.
+    }
+    Set<Acl> wanted = enforceable(read.get(), notes);
     if (!wanted.isEmpty() && services.broker().authorizer().isEmpty()) {
       throw new Refusal(
           "the source has ACLs, but this cluster would let everybody read its records. Set authorizer.class.name on all nodes, or add the mirror with --no-acls");
@@ -120,7 +124,7 @@ public final class AccessSync {
     return MARK | hash.getValue();
   }
 
-  private List<Acl> readAcls() throws IOException, InterruptedException {
+  private Optional<List<Acl>> readAcls() throws IOException, InterruptedException {
     var request =
         DescribeAclsRequest.builder()
             .resourceTypeFilter(ANY)
@@ -134,24 +138,25 @@ public final class AccessSync {
     DescribeAclsResponse response =
         source.tryCall(ApiKey.DESCRIBE_ACLS, 3, request, DescribeAclsResponse.class).orElse(null);
     if (response == null || response.errorCode() == ErrorCode.SECURITY_DISABLED.code()) {
-      return List.of();
+      return Optional.empty();
     }
     checkPermitted(response.errorCode(), "ACLs", "Describe");
-    return response.resources().stream()
-        .flatMap(
-            resource ->
-                resource.acls().stream()
-                    .map(
-                        each ->
-                            new Acl(
-                                resource.resourceType(),
-                                resource.resourceName(),
-                                resource.patternType(),
-                                each.principal(),
-                                each.host(),
-                                each.operation(),
-                                each.permissionType())))
-        .toList();
+    return Optional.of(
+        response.resources().stream()
+            .flatMap(
+                resource ->
+                    resource.acls().stream()
+                        .map(
+                            each ->
+                                new Acl(
+                                    resource.resourceType(),
+                                    resource.resourceName(),
+                                    resource.patternType(),
+                                    each.principal(),
+                                    each.host(),
+                                    each.operation(),
+                                    each.permissionType())))
+            .toList());
   }
 
   private void checkPermitted(short error, String subject, String operation) throws IOException {

@@ -10,81 +10,119 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides from one round to the next whose offset a group keeps, the source's or this cluster's.
-/// That is the one which has changed, also by a reset, or else that of the cluster where the group
-/// has members. Without either, only a higher offset of the source is copied.
+/// Decides from one reading to the next which offsets each cluster takes from the other.
+///
+/// The source is somebody's production cluster. So it gets a higher offset only if the group was
+/// seen at work here, and a lower one only if it was seen to be reset here.
 final class OffsetTrends {
   private static final long NONE = -1;
 
-  private enum Winner {
-    SOURCE,
-    LOCAL,
-    NEITHER
+  /// What has happened since the two offsets were last equal.
+  private enum Event {
+    NOTHING,
+    SOURCE_RESET,
+    LOCAL_RESET,
+    LOCAL_PROGRESS
   }
 
   private record Key(String group, TopicPartition partition) {}
 
   private record Offset(Group group, Position position) {}
 
-  private record Seen(long source, long local, Winner winner) {}
-
   /// The offsets to commit in each cluster.
   record Changes(GroupOffsets local, GroupOffsets source) {}
 
-  private Map<Key, Seen> last = Map.of();
+  /// One cluster's offset. A reading may lack it while its coordinator moves.
+  private static final class Side {
+    long known = NONE;
+    long written = NONE;
 
-  Changes next(GroupOffsets ofSource, GroupOffsets ofLocal) {
+    /// Returns the sign of a change that the mirror has not made.
+    int see(long offset) {
+      if (offset == NONE || offset == known) {
+        return 0;
+      }
+      int change = known == NONE || offset == written ? 0 : Long.signum(offset - known);
+      known = offset;
+      written = NONE;
+      return change;
+    }
+
+    void write(GroupOffsets changes, Key key, Offset offset) {
+      written = offset.position.offset();
+      changes.put(offset.group, key.partition, offset.position);
+    }
+  }
+
+  private static final class Trend {
+    final Side source = new Side();
+    final Side local = new Side();
+    Event event = Event.NOTHING;
+
+    void see(@Nullable Offset there, @Nullable Offset here) {
+      int atSource = source.see(offset(there));
+      int atLocal = local.see(offset(here));
+      if (source.known == local.known) {
+        event = Event.NOTHING;
+      } else if (atLocal > 0
+          || (hasMembers(here) && !hasMembers(there) && local.known > source.known)) {
+        event = Event.LOCAL_PROGRESS;
+      } else if (atSource < 0 || hasMembers(there)) {
+        event = Event.SOURCE_RESET;
+      } else if (atSource > 0) {
+        event = event == Event.LOCAL_RESET ? Event.NOTHING : event;
+      } else if (atLocal < 0) {
+        event = Event.LOCAL_RESET;
+      }
+    }
+  }
+
+  private final Map<Key, Trend> trends = new HashMap<>();
+
+  /// Takes the current offsets of both clusters.
+  ///
+  /// @param reached earlier offsets of the source, up to which this cluster's may be raised
+  Changes next(GroupOffsets ofSource, GroupOffsets ofLocal, GroupOffsets reached) {
     Map<Key, Offset> source = byKey(ofSource);
     Map<Key, Offset> local = byKey(ofLocal);
+    Map<Key, Offset> limits = byKey(reached);
     Set<Key> keys = new LinkedHashSet<>(source.keySet());
     keys.addAll(local.keySet());
+    trends.keySet().retainAll(keys);
     keys.removeIf(
         key -> ofSource.errors().containsKey(key.group) || ofLocal.errors().containsKey(key.group));
     Changes changes = new Changes(new GroupOffsets(), new GroupOffsets());
-    Map<Key, Seen> seen = new HashMap<>();
     for (Key key : keys) {
-      Offset there = source.get(key);
-      Offset here = local.get(key);
-      Winner winner =
-          offset(there) == offset(here) ? Winner.NEITHER : winner(last.get(key), there, here);
-      seen.put(key, new Seen(offset(there), offset(here), winner));
-      if (winner == Winner.SOURCE && there != null && !hasMembers(here)) {
-        changes.local.put(there.group, key.partition, there.position);
-      } else if (winner == Winner.LOCAL && here != null && !hasMembers(there)) {
-        // Some clients commit the leader's epoch, which the source does not know.
-        changes.source.put(
-            here.group, key.partition, new Position(offset(here), -1, here.position.metadata()));
-      }
+      decide(key, source.get(key), local.get(key), limits.get(key), changes);
     }
-    last = seen;
     return changes;
   }
 
-  private static Winner winner(
-      @Nullable Seen before, @Nullable Offset there, @Nullable Offset here) {
-    if (here == null) {
-      return Winner.SOURCE;
+  private void decide(
+      Key key,
+      @Nullable Offset there,
+      @Nullable Offset here,
+      @Nullable Offset limit,
+      Changes changes) {
+    Trend trend = trends.computeIfAbsent(key, _ -> new Trend());
+    trend.see(there, here);
+    boolean isAhead = trend.local.known > trend.source.known;
+    if (trend.event == (isAhead ? Event.LOCAL_PROGRESS : Event.LOCAL_RESET)) {
+      if (here != null && !hasMembers(there)) {
+        // Some clients commit the leader's epoch, which the source does not know.
+        trend.source.write(
+            changes.source,
+            key,
+            new Offset(here.group, new Position(offset(here), -1, here.position.metadata())));
+      }
+    } else if (there != null && !hasMembers(here)) {
+      Offset safe = offset(limit) < offset(there) ? limit : there;
+      if (isAhead && trend.event == Event.SOURCE_RESET) {
+        trend.local.write(changes.local, key, there);
+      } else if (safe != null && offset(safe) > offset(here) && offset(safe) >= trend.local.known) {
+        trend.local.write(changes.local, key, safe);
+      }
     }
-    // What the last round has copied is no change.
-    boolean isSourceNew =
-        before != null
-            && there != null
-            && offset(there) != before.source
-            && !(before.winner == Winner.LOCAL && offset(there) == before.local);
-    boolean isLocalNew =
-        before != null
-            && offset(here) != before.local
-            && !(before.winner == Winner.SOURCE && offset(here) == before.source);
-    if (isSourceNew != isLocalNew) {
-      return isSourceNew ? Winner.SOURCE : Winner.LOCAL;
-    } else if (hasMembers(here) != hasMembers(there) && !isLocalNew) {
-      return hasMembers(here) ? Winner.LOCAL : Winner.SOURCE;
-    } else if (before != null && !isLocalNew && before.winner != Winner.NEITHER) {
-      return before.winner;
-    }
-    return offset(there) > offset(here)
-        ? Winner.SOURCE
-        : isLocalNew ? Winner.LOCAL : Winner.NEITHER;
   }
 
   private static long offset(@Nullable Offset offset) {

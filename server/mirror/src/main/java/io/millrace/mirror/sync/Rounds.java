@@ -4,6 +4,7 @@ import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirrorProgressRecord;
 import io.millrace.metadata.record.MirrorRecord;
 import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.remote.Source;
 import io.millrace.mirror.state.MirrorServices;
@@ -11,7 +12,6 @@ import io.millrace.mirror.state.MirrorStore;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ProbeMirrorResponse.ProbedPartition;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +32,7 @@ final class Rounds {
   private final MirrorServices services;
   private final String name;
   private OffsetTrends trends = new OffsetTrends();
+  private boolean wasReadOnly;
   private @Nullable Round pending;
   private volatile long appliedMs = -1;
 
@@ -52,18 +53,40 @@ final class Rounds {
     return appliedMs < 0 ? -1 : Math.max(0, services.clock().wallMs() - appliedMs);
   }
 
-  /// Begins a round if none is pending, and finishes it if it can.
+  /// Finishes the pending round if it can, exchanges offsets, and begins the next round.
   void advance() throws IOException, InterruptedException {
-    if (pending != null && !tryFinish(pending)) {
-      return;
+    MirrorRecord mirror = services.store().mirror(name);
+    // What groups did while they were independent must not reach the source.
+    if (mirroring().isEmpty() || mirror.isReadOnly() != wasReadOnly) {
+      trends = new OffsetTrends();
+      wasReadOnly = mirror.isReadOnly();
     }
     if (mirroring().isEmpty()) {
-      trends = new OffsetTrends();
-    } else {
-      Round round = begin();
-      pending = round;
-      services.clock().sleep(Duration.ofMillis(50));
-      var _ = tryFinish(round);
+      return;
+    }
+    Round round = pending;
+    boolean isReached = false;
+    try {
+      isReached = round != null && tryFinish(round);
+    } finally {
+      // Resets, and the way back to the source, do not wait for the copy.
+      exchange(mirror, isReached ? round : null);
+    }
+  }
+
+  private void exchange(MirrorRecord mirror, @Nullable Round reached)
+      throws IOException, InterruptedException {
+    Source source = services.sources().of(name);
+    long startedMs = services.clock().wallMs();
+    // Read after the progress is recorded: a failover that began before cuts at the earlier one.
+    List<MirroredTopicRecord> topics = mirroring();
+    GroupOffsets offsets = GroupOffsets.read(source, mirror, topics);
+    try {
+      commit(mirror, offsets, GroupOffsets.read(services.local(), mirror, topics), reached);
+    } finally {
+      if (pending == null) {
+        pending = begin(mirror, offsets, startedMs);
+      }
     }
   }
 
@@ -71,11 +94,9 @@ final class Rounds {
     return services.store().topics(name, MirrorState.MIRRORING::equals);
   }
 
-  private Round begin() throws IOException, InterruptedException {
+  private Round begin(MirrorRecord mirror, GroupOffsets offsets, long startedMs)
+      throws IOException, InterruptedException {
     Source source = services.sources().of(name);
-    MirrorRecord mirror = services.store().mirror(name);
-    long startedMs = services.clock().wallMs();
-    GroupOffsets offsets = GroupOffsets.read(source, mirror, mirroring());
     long settledMs = new SettledTime(source, services.clock()).await();
     // Those transactions may have written to partitions that are new.
     new TopicSync(services, mirror, source).run(false);
@@ -94,7 +115,7 @@ final class Rounds {
     long ageMs = services.clock().wallMs() - round.startedMs;
     if (!new HashSet<>(MirrorStore.partitions(covered)).containsAll(round.ends.keySet())) {
       pending = null; // A topic has changed its state.
-      return true;
+      return false;
     }
     Probe probe = Probe.of(services, name);
     for (Map.Entry<TopicPartition, Long> end : round.ends.entrySet()) {
@@ -115,7 +136,7 @@ final class Rounds {
     }
     pending = null;
     record(round, probe);
-    commit(round);
+
     return true;
   }
 
@@ -139,23 +160,27 @@ final class Rounds {
     }
   }
 
-  private void commit(Round round) throws IOException, InterruptedException {
-    // A failover that has begun before the progress was recorded cuts at the earlier one.
-    round.ends.keySet().retainAll(new HashSet<>(MirrorStore.partitions(mirroring())));
-    MirrorRecord mirror = services.store().mirror(name);
-    List<MirroredTopicRecord> topics =
-        mirroring().stream().filter(each -> each.sinceOffset() <= round.metadataOffset).toList();
-    GroupOffsets local = GroupOffsets.read(services.local(), mirror, topics);
-    OffsetTrends.Changes changes = trends.next(round.offsets.within(round.ends), local);
+  private void commit(
+      MirrorRecord mirror, GroupOffsets source, GroupOffsets local, @Nullable Round reached)
+      throws IOException, InterruptedException {
+    new GroupQueries(services.sources().of(name)).requireAllCoordinators();
+    new GroupQueries(services.local()).requireAllCoordinators();
+    OffsetTrends.Changes changes =
+        trends.next(
+            source,
+            local,
+            reached == null ? new GroupOffsets() : reached.offsets.within(reached.ends));
     try {
       changes.local().commit(services.local(), services.host().tasks());
-      appliedMs = round.startedMs;
+      if (reached != null) {
+        appliedMs = reached.startedMs;
+      }
     } finally {
       if (!mirror.isReadOnly()) {
         changes.source().commit(services.sources().of(name), services.host().tasks());
       }
     }
-    round.offsets.complete();
+    source.complete();
     local.complete();
   }
 }

@@ -127,9 +127,12 @@ public final class Steward {
     haltGoneTopics(services.store().topics(name, MirrorState.MIRRORING::equals), source.refresh());
 
     AccessSync access = new AccessSync(services, mirror, source);
-    services.store().write(access.plan());
     TopicSync topics = new TopicSync(services, mirror, source);
-    topics.run(true);
+    try {
+      services.store().write(access.plan());
+    } finally {
+      topics.run(true);
+    }
     report("topics", topics.problems());
     notes = Stream.concat(access.notes().stream(), topics.notes().stream()).toList();
   }
@@ -219,6 +222,7 @@ public final class Steward {
       LOG.warn("A promotion of mirror '{}' has not ended, and is rolled back", name);
       services.store().move(abandoned, MirrorState.MIRRORING);
     }
-    new Truncations(services, name).finish(false);
+    new Truncations(services, name)
+        .finish(services.store().topics(name, MirrorState.TRUNCATING::equals), false);
   }
 }

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 /// Decides which settings of a source's topic are copied.
 ///
 /// @param broker the settings of this cluster's brokers
-record TopicSettings(Config broker) {
+public record TopicSettings(Config broker) {
   private static final byte SET_ON_TOPIC = 1;
 
   /// These describe the source's machines, and not its records.
@@ -82,6 +82,14 @@ record TopicSettings(Config broker) {
       notes.add("Topic '%s' is copied without %s".formatted(topic.name(), String.join(", ", left)));
     }
     return copied.entrySet().stream()
+        .map(each -> CopiedSetting.builder().name(each.getKey()).value(each.getValue()).build())
+        .toList();
+  }
+
+  /// The settings of a topic that have to follow the source once it becomes a mirror.
+  public static List<CopiedSetting> vitalOf(Map<String, String> settings) {
+    return settings.entrySet().stream()
+        .filter(each -> VITAL.contains(each.getKey()))
         .map(each -> CopiedSetting.builder().name(each.getKey()).value(each.getValue()).build())
         .toList();
   }

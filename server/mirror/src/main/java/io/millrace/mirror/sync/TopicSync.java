@@ -101,7 +101,15 @@ public final class TopicSync {
     List<MirroredTopicRecord> changes = plan(readsAllSettings);
     if (changes.stream().anyMatch(each -> each.version() == 0)) {
       // Protection comes before the records that it is for.
-      services.store().write(new AccessSync(services, mirror, source).plan());
+      try {
+        services.store().write(new AccessSync(services, mirror, source).plan());
+      } catch (Refusal e) {
+        if (e.isConflict()) {
+          throw e;
+        }
+        problems.add("New topics are not copied: " + e.getMessage());
+        changes.removeIf(each -> each.version() == 0);
+      }
     }
     for (List<MirroredTopicRecord> some :
         changes.stream().gather(Gatherers.windowFixed(TOPICS_PER_REQUEST)).toList()) {

@@ -32,10 +32,9 @@ public record Truncations(MirrorServices services, String mirror) {
   /// A log that is copied again has the same epochs as before, so a replica that is away would not
   /// notice the truncation. Therefore mirroring continues only when all are in sync.
   ///
-  /// @param isUrgent whether a failover follows, which does not wait for that
-  public void finish(boolean isUrgent) throws IOException, InterruptedException {
-    List<MirroredTopicRecord> topics =
-        services.store().topics(mirror, MirrorState.TRUNCATING::equals);
+  /// @param isFailover whether a failover follows, which does not wait for that
+  public void finish(List<MirroredTopicRecord> topics, boolean isFailover)
+      throws IOException, InterruptedException {
     if (topics.isEmpty()) {
       return;
     }
@@ -44,7 +43,8 @@ public record Truncations(MirrorServices services, String mirror) {
     List<MirroredTopicRecord> done = new ArrayList<>();
     List<TopicPartition> waiting = new ArrayList<>();
     for (MirroredTopicRecord topic : topics) {
-      boolean needsAll = !isUrgent && topic.nextState() == MirrorState.MIRRORING.code();
+      boolean resumes = topic.nextState() == MirrorState.MIRRORING.code();
+      boolean needsAll = resumes && !isFailover;
       List<TopicPartition> own =
           MirrorStore.partitions(List.of(topic)).stream()
               .filter(name -> topic.partitions().get(name.partition()).truncateTo() >= 0)
@@ -58,7 +58,7 @@ public record Truncations(MirrorServices services, String mirror) {
       if (own.isEmpty()) {
         done.add(
             topic.toBuilder()
-                .state(topic.nextState())
+                .state(resumes && isFailover ? MirrorState.FAILING_OVER.code() : topic.nextState())
                 .partitions(
                     topic.partitions().stream()
                         .map(each -> each.toBuilder().truncateTo(-1).build())

@@ -10,6 +10,9 @@ import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.controller.partition.ReplicaLimits;
+import io.millrace.metadata.mirror.MirrorState;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
@@ -81,7 +84,22 @@ public record UndeleteTopic(
       }
       partitions.put(each.getKey(), returned(before, isr, found, situation.nowMs()));
     }
-    return new Decision<>(deleted.recordsToCreate(name, partitions), Outcome.DONE);
+    List<MetadataRecord> records = new ArrayList<>(deleted.recordsToCreate(name, partitions));
+    withoutProgress(image, deleted).ifPresent(records::add);
+    return new Decision<>(records, Outcome.DONE);
+  }
+
+  /// Excludes a mirrored topic from the progress that its mirror has made since the deletion.
+  private Optional<MirroredTopicRecord> withoutProgress(ClusterImage image, DeletedTopic deleted) {
+    return Optional.ofNullable(image.mirrors().topics().get(id))
+        .filter(MirrorState.MIRRORING::isOf)
+        .map(
+            topic ->
+                topic.toBuilder()
+                    .sinceOffset(image.offset() + 1)
+                    .completeMs(Math.min(topic.completeMs(), deleted.deletedMs()))
+                    .settledMs(-1)
+                    .build());
   }
 
   private Outcome checkName(ClusterImage image) {
