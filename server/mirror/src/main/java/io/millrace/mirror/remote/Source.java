@@ -156,7 +156,22 @@ public final class Source implements Brokers, Closeable {
   @Override
   public ApiMessage send(int broker, ApiKey api, short version, ApiMessage request)
       throws IOException {
-    return pool.call(address(broker), api, version, request, clock.deadlineIn(TIMEOUT));
+    Net.Endpoint address = address(broker);
+    Deadline deadline = clock.deadlineIn(TIMEOUT);
+    boolean wasConnected = pool.isConnectedTo(address);
+    try {
+      return pool.call(address, api, version, request, deadline);
+    } catch (IOException e) {
+      if (!wasConnected || clock.isPast(deadline)) {
+        throw e;
+      }
+      // Only a request shows that an idle connection has died with a restart of its broker.
+      LOG.info(
+          "Mirror '{}' retries {} on a new connection: {}", mirror.name(), api, e.getMessage());
+      try (ApiConnection fresh = connect(broker, false)) {
+        return fresh.call(api, version, request, deadline);
+      }
+    }
   }
 
   @Override
