@@ -22,6 +22,12 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-host</artifactId>
     </dependency>
+    <!-- Reads the responses of an OAuth issuer. Programs that ask none do without it. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
 </project>

@@ -1,6 +1,7 @@
 package io.millrace.cli.client;
 
 import io.millrace.cli.text.Summary;
+import io.millrace.security.ClientSecurity;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -110,7 +111,7 @@ public final class ProfileCommand implements Callable<Integer> {
       String path = config == null ? null : config.toAbsolutePath().toString();
       // Report an invalid file now rather than in every later command.
       Map<String, String> settings = SecurityFile.settings(path);
-      SecurityFile.check(settings);
+      var _ = ClientSecurity.of(settings);
       String addresses = bootstrap == null ? settings.get(SecurityFile.BOOTSTRAP) : bootstrap;
       if (addresses == null) {
         throw new IllegalArgumentException(

@@ -2,16 +2,16 @@ package io.millrace.cli.client;
 
 import io.millrace.cli.text.UserFiles;
 import io.millrace.config.ConfigProviders;
+import io.millrace.host.jdk.JdkHost;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.security.ClientSecurity;
+import io.millrace.security.sasl.FetchedCredentials;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -37,33 +37,22 @@ public final class SecurityFile {
 
   private SecurityFile() {}
 
-  /// How connections are protected. Fetches the first token, if the settings ask for tokens.
+  /// How connections are protected. Fetches the first token now, so that a wrong secret is reported
+  /// at once and is not retried.
   static ClientSecurity security(Map<String, String> settings) {
-    if (!usesTokens(settings)) {
-      return ClientSecurity.of(settings);
+    ClientSecurity security = ClientSecurity.of(settings);
+    if (security.credentials().orElse(null) instanceof FetchedCredentials fetched) {
+      try {
+        fetched.prefetch(JdkHost.brief((_, e) -> e.printStackTrace()));
+      } catch (IOException e) {
+        throw new IllegalArgumentException(e.getMessage(), e);
+      }
     }
-    return new ClientSecurity(
-        transport(settings).tls(), Optional.of(new TokenSource(settings).credentials()));
-  }
-
-  /// Checks the settings without asking any server.
-  static void check(Map<String, String> settings) {
-    var _ = usesTokens(settings) ? new TokenSource(settings) : ClientSecurity.of(settings);
-  }
-
-  private static boolean usesTokens(Map<String, String> settings) {
-    return List.of("SASL_SSL", "SASL_PLAINTEXT").contains(protocol(settings))
-        && settings.getOrDefault("sasl.mechanism", "").strip().equals("OAUTHBEARER");
+    return security;
   }
 
   static String protocol(Map<String, String> settings) {
     return settings.getOrDefault(PROTOCOL, "PLAINTEXT").strip().toUpperCase(Locale.ROOT);
-  }
-
-  private static ClientSecurity transport(Map<String, String> settings) {
-    Map<String, String> withoutSasl = new TreeMap<>(settings);
-    withoutSasl.put(PROTOCOL, protocol(settings).substring("SASL_".length()));
-    return ClientSecurity.of(withoutSasl);
   }
 
   /// The settings of a file with their variables replaced; none without a file.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.host.jdk.JdkHost;
 import io.millrace.test.TestBroker;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -53,7 +54,13 @@ final class ClientFileTest {
   }
 
   private String firstMessage(String settings) throws IOException {
-    byte[] first = access(settings).security().credentials().orElseThrow().begin("nonce").first();
+    byte[] first =
+        access(settings)
+            .security()
+            .credentials()
+            .orElseThrow()
+            .begin(JdkHost.brief((_, e) -> e.printStackTrace()), "server", "nonce")
+            .first();
     return new String(first, StandardCharsets.UTF_8);
   }
 

@@ -61,6 +61,8 @@ final class SaslAuthenticator {
   private Deadline exchange(ApiConnection connection, Deadline deadline) throws IOException {
     ClientExchange exchange =
         credentials.begin(
+            host,
+            connection.remote().host(),
             Long.toHexString(host.entropy().nextLong())
                 + Long.toHexString(host.entropy().nextLong()));
     byte[] next = exchange.first();

@@ -1,8 +1,10 @@
 package io.millrace.security;
 
 import io.millrace.host.Host;
+import io.millrace.security.oauth.TokenSource;
 import io.millrace.security.sasl.Credentials;
 import io.millrace.security.sasl.JaasLine;
+import io.millrace.security.sasl.OAuthBearerServer;
 import io.millrace.security.sasl.Scram;
 import io.millrace.security.tls.Tls;
 import io.millrace.security.tls.TlsSettings;
@@ -52,13 +54,16 @@ public record ClientSecurity(Optional<TlsSettings> tls, Optional<Credentials> cr
 
   private static Credentials login(Map<String, String> settings) {
     String mechanism = settings.getOrDefault("sasl.mechanism", "GSSAPI").strip();
-    if (!mechanism.equals("PLAIN") && Scram.forMechanism(mechanism).isEmpty()) {
-      throw new IllegalArgumentException(
-          "sasl.mechanism: '%s' must be SCRAM-SHA-512, SCRAM-SHA-256 or PLAIN"
-              .formatted(mechanism));
-    }
     String text = settings.getOrDefault("sasl.jaas.config", "");
     Optional<JaasLine> line = text.isBlank() ? Optional.empty() : Optional.of(parse(text));
+    if (mechanism.equals(OAuthBearerServer.MECHANISM)) {
+      return new TokenSource(settings, line.isEmpty() ? Map.of() : line.get().options());
+    }
+    if (!mechanism.equals("PLAIN") && Scram.forMechanism(mechanism).isEmpty()) {
+      throw new IllegalArgumentException(
+          "sasl.mechanism: '%s' must be SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER"
+              .formatted(mechanism));
+    }
     if (mechanism.equals("PLAIN") && line.filter(JaasLine::isDelegationToken).isPresent()) {
       throw new IllegalArgumentException(
           "sasl.jaas.config: tokenauth needs sasl.mechanism SCRAM-SHA-512 or SCRAM-SHA-256");

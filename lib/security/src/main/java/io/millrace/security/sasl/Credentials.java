@@ -1,5 +1,7 @@
 package io.millrace.security.sasl;
 
+import io.millrace.host.Host;
+import java.io.IOException;
 import java.util.function.Supplier;
 
 /// The SASL credentials with which a client authenticates to the nodes of a cluster.
@@ -11,6 +13,11 @@ public interface Credentials {
   ///
   /// @param nonce random text of printable characters other than commas
   ClientExchange begin(String nonce);
+
+  /// Begins an exchange with the node whose host name is `server`. Connections call this overload.
+  default ClientExchange begin(Host host, String server, String nonce) throws IOException {
+    return begin(nonce);
+  }
 
   /// SCRAM with a user name and a password. The password is never sent to the nodes.
   static Credentials scram(Scram scram, String user, String password) {
