@@ -16,6 +16,10 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-broker</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-schema</artifactId>
+    </dependency>
   </dependencies>
 
 </project>

@@ -51,19 +51,32 @@ abstract class MirrorChange extends AdminCommand {
     }
   }
 
-  @Command(
-      name = "add",
-      description = "Begins to copy a cluster. For a mirror that exists, replaces all its options.",
-      mixinStandardHelpOptions = true)
-  static final class Add extends MirrorChange {
+  /// A subcommand that stores a mirror with its source.
+  abstract static class WithSource extends MirrorChange {
+    private final String action;
+
     @Parameters(paramLabel = "NAME", description = "The name of the mirror.")
     private String name = "";
 
     @Mixin private final SourceOptions source = new SourceOptions();
 
+    WithSource(String action) {
+      this.action = action;
+    }
+
     @Override
     AlterMirrorRequest.Builder request() throws IOException {
-      return source.request().name(name).action("add");
+      return source.request().name(name).action(action);
+    }
+  }
+
+  @Command(
+      name = "add",
+      description = "Begins to copy a cluster. For a mirror that exists, replaces all its options.",
+      mixinStandardHelpOptions = true)
+  static final class Add extends WithSource {
+    Add() {
+      super("add");
     }
   }
 
@@ -157,15 +170,9 @@ abstract class MirrorChange extends AdminCommand {
       description =
           "Makes this cluster the mirror of one that has taken over its topics. Sets aside the records that only this one has.",
       mixinStandardHelpOptions = true)
-  static final class Reverse extends MirrorChange {
-    @Parameters(paramLabel = "NAME", description = "The name of the mirror.")
-    private String name = "";
-
-    @Mixin private final SourceOptions source = new SourceOptions();
-
-    @Override
-    AlterMirrorRequest.Builder request() throws IOException {
-      return source.request().name(name).action("reverse");
+  static final class Reverse extends WithSource {
+    Reverse() {
+      super("reverse");
     }
   }
 

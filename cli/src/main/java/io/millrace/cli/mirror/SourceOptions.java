@@ -1,10 +1,13 @@
 package io.millrace.cli.mirror;
 
 import io.millrace.cli.client.SecurityFile;
+import io.millrace.mirror.remote.SourceSettings;
 import io.millrace.protocol.message.AlterMirrorRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Option;
 
 /// The options that say what a mirror copies, and from where.
@@ -22,6 +25,12 @@ final class SourceOptions {
       description =
           "The security settings for the source, as for Kafka's clients. The brokers resolve its paths and placeholders.")
   private String file = "";
+
+  @Option(
+      names = "--registry",
+      paramLabel = "URL",
+      description = "Copies the schemas of this registry, if the source has no topic _schemas.")
+  private String registry = "";
 
   @Option(
       names = "--topics",
@@ -58,22 +67,28 @@ final class SourceOptions {
   private boolean skipsAccess;
 
   AlterMirrorRequest.Builder request() throws IOException {
-    List<AlterMirrorRequest.SourceSetting> settings = new ArrayList<>();
+    Map<String, String> settings;
     try {
-      SecurityFile.unresolved(file)
-          .forEach(
-              (name, value) -> {
-                if (name.matches("(security|sasl|ssl)\\..*")) {
-                  settings.add(
-                      AlterMirrorRequest.SourceSetting.builder().name(name).value(value).build());
-                }
-              });
+      settings = new TreeMap<>(SecurityFile.unresolved(file));
     } catch (IllegalArgumentException e) {
       throw new IOException("--from-config: " + e.getMessage(), e);
     }
+    String used = "security|sasl|ssl" + (registry.isEmpty() ? "" : "|schema|basic|bearer");
+    settings.keySet().removeIf(name -> !name.matches("(" + used + ")\\..*"));
+    if (!registry.isEmpty()) {
+      settings.put(SourceSettings.REGISTRY, registry);
+    }
     return AlterMirrorRequest.builder()
         .bootstrap(from)
-        .settings(settings)
+        .settings(
+            settings.entrySet().stream()
+                .map(
+                    each ->
+                        AlterMirrorRequest.SourceSetting.builder()
+                            .name(each.getKey())
+                            .value(each.getValue())
+                            .build())
+                .toList())
         .topics(topics)
         .excludedTopics(excludedTopics)
         .excludedGroups(excludedGroups)

@@ -7,11 +7,9 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /// The report of an export: a row for each topic, the omissions, and how to start Kafka.
 final class ExportSummary {
-  private static final int MAX_OFFSETS = 8;
 
   private final PrintWriter out;
   private final String row;
@@ -25,17 +23,13 @@ final class ExportSummary {
 
   void topic(String name, List<ExportPlan.Log> logs) {
     long size = logs.stream().mapToLong(log -> log.report().content().sizeInBytes()).sum();
-    String offsets =
-        logs.stream()
-            .limit(MAX_OFFSETS)
-            .map(log -> Long.toString(log.endOffset()))
-            .collect(Collectors.joining(" "));
+
     out.printf(
         row,
         Printable.text(name),
         logs.size(),
         VerifyTable.size(size),
-        logs.size() > MAX_OFFSETS ? offsets + " ..." : offsets);
+        VerifyTable.offsets(logs.stream().map(ExportPlan.Log::endOffset).toList()));
     out.flush();
   }
 

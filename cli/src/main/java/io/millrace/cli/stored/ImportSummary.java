@@ -9,11 +9,9 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /// The report of an import: a row for each topic, and a list of omissions.
 final class ImportSummary {
-  private static final int MAX_OFFSETS = 8;
 
   private final PrintWriter out;
   private final String row;
@@ -54,18 +52,14 @@ final class ImportSummary {
     records += count;
     sizeInBytes += size;
     linkedBytes += logs.stream().mapToLong(ImportedLog::linkedBytes).sum();
-    String offsets =
-        logs.stream()
-            .limit(MAX_OFFSETS)
-            .map(log -> Long.toString(log.endOffset()))
-            .collect(Collectors.joining(" "));
+
     out.printf(
         row,
         Printable.text(name),
         logs.size(),
         count,
         VerifyTable.size(size),
-        logs.size() > MAX_OFFSETS ? offsets + " ..." : offsets);
+        VerifyTable.offsets(logs.stream().map(ImportedLog::endOffset).toList()));
     out.flush();
   }
 

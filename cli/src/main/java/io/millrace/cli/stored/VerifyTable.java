@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /// Prints a table with a row for each partition, followed by the problems found.
 public final class VerifyTable implements VerifyReport {
+  private static final int MAX_OFFSETS = 8;
   private static final int LONGEST_NAME = 60;
 
   private final PrintWriter out;
@@ -191,5 +193,13 @@ public final class VerifyTable implements VerifyReport {
     out.printf(
         "%n%d partitions, %d records, %s%n",
         partitions, records, damaged == 0 ? "no partition is damaged" : damaged + " DAMAGED");
+  }
+
+  /// The first of a topic's end offsets, for one cell of a table.
+  static String offsets(List<Long> all) {
+    return all.stream()
+        .limit(MAX_OFFSETS)
+        .map(String::valueOf)
+        .collect(Collectors.joining(" ", "", all.size() > MAX_OFFSETS ? " ..." : ""));
   }
 }

@@ -166,7 +166,7 @@ final class CopyingTest extends TwoSites {
     east.write("a", "1", "2", "3");
     awaitHalted("a");
 
-    assertThat(west.status("a").problem()).contains("created anew");
+    assertThat(west.status("a").problem()).contains("recreated");
     assertThat(west.read("a")).containsExactly("0=x", "1=y");
     west.run(client -> client.admin().topics().delete("a"));
     west.awaitCopied();
@@ -270,7 +270,7 @@ final class CopyingTest extends TwoSites {
     west.order(command("resume"));
     awaitHalted("a");
 
-    assertThat(west.order(command("resume").truncates(true))).contains("copied anew");
+    assertThat(west.order(command("resume").truncates(true))).contains("copied again");
     west.awaitCopied();
     assertThat(west.read("a")).isEqualTo(east.read("a")).doesNotContain("0=x");
   }

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The mirror's side of a fetch session (KIP-227) on one connection. It names topics by id if the
-/// source can, so that it never reads a topic that was created anew. Used by one task.
+/// source can, so that it never reads a topic that was recreated. Used by one task.
 final class CopySession {
   static final int FIRST_VERSION_WITH_DIVERGENCE = 12;
   static final int FIRST_VERSION_WITH_IDS = 13;

@@ -108,7 +108,7 @@ public final class FetchRouter {
     copy.noteProblem(
         led == null
             ? "it has no leader at the source"
-            : "the source is at leader epoch %d, but had reached %d. If that stays, the topic was created anew there: purge it here"
+            : "the source is at leader epoch %d, but had reached %d. If that stays, the topic was recreated there: purge it here"
                 .formatted(led.leaderEpoch(), lastEpoch));
     due = due.earlier(services.clock().deadlineIn(Duration.ofSeconds(1)));
   }

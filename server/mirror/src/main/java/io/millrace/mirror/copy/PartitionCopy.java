@@ -78,6 +78,11 @@ public final class PartitionCopy {
   /// records under the same leader epoch.
   private volatile boolean isInDoubt = true;
 
+  /// Whether the comparison waits for the source's high watermark. Meanwhile a fetch from the end
+  /// shows whether the source's log is shorter.
+  @GuardedBy("lock")
+  private boolean isComparisonDue;
+
   private volatile String problem = "";
   private volatile int sourceLeader = -1;
 
@@ -205,6 +210,11 @@ public final class PartitionCopy {
         compareLastRecord(data, end);
         return;
       }
+      if (isComparisonDue && end > sourceStart && end > log.firstOffset()) {
+        isInDoubt = data.highWatermark() >= end;
+        return;
+      }
+      isComparisonDue = false;
       isInDoubt = false;
       FetchedBatches batches =
           FetchedBatches.of(name, LogQueries.bytes(data.records()), end, lastEpoch());
@@ -217,7 +227,7 @@ public final class PartitionCopy {
       if (batches.hasGaps() && mayLackTombstones(topic)) {
         throw new HaltException(
             name
-                + " was behind for longer than delete.retention.ms, so it may keep keys that the source has deleted. 'millrace mirror resume --truncate' copies it anew; 'resume' continues anyway");
+                + " was behind for longer than delete.retention.ms, so it may keep keys that the source has deleted. 'millrace mirror resume --truncate' copies it again; 'resume' continues anyway");
       }
       hasTransactions |= batches.hasTransactions();
       if (batches.bytes().hasRemaining()) {
@@ -231,6 +241,7 @@ public final class PartitionCopy {
     }
   }
 
+  @GuardedBy("lock")
   private void compareLastRecord(PartitionData data, long end) throws IOException, HaltException {
     ByteBuffer fetched = LogQueries.bytes(data.records());
     try (LogSlice own = log.read(end - 1, 1, end, true).orThrow()) {
@@ -238,8 +249,9 @@ public final class PartitionCopy {
         throw HaltException.diverged(name, end - 1, end);
       }
     }
+    isComparisonDue = data.highWatermark() < end;
     // The response may have had no room for the batch.
-    isInDoubt = data.highWatermark() >= end && !RecordBatches.over(fetched).next();
+    isInDoubt = !isComparisonDue && !RecordBatches.over(fetched).next();
   }
 
   @GuardedBy("lock")

@@ -80,13 +80,14 @@ public final class TransactionCut {
     if (cut < 0) {
       return;
     }
-    lastMs = Math.max(lastMs, batch.maxTimestamp());
+
     if (marker == null) {
       if (batch.isTransactional()) {
         writing.add(batch.producerId());
       }
       return;
     }
+    lastMs = Math.max(lastMs, batch.maxTimestamp());
     isDecided |= batch.maxTimestamp() > firstMs + HORIZON_MS;
     boolean losesRecords = writing.remove(batch.producerId());
     boolean isFirst = ended.add(batch.producerId());

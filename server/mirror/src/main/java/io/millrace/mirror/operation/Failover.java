@@ -75,7 +75,8 @@ record Failover(Operation operation) {
       boolean hasTransactions = false;
       for (TopicPartition name : MirrorStore.partitions(List.of(topic))) {
         ProbedPartition copy = probe.get(name);
-        partitions.add(cut(name, topic.partitions().get(name.partition()), copy));
+        checkLoss(name, copy, completeMs);
+        partitions.add(cut(topic.partitions().get(name.partition()), copy));
         lines.add(describe(name, copy, partitions.getLast()));
         hasTransactions |= copy.hasTransactions();
       }
@@ -121,14 +122,21 @@ record Failover(Operation operation) {
     }
   }
 
-  private MirroredPartition cut(TopicPartition name, MirroredPartition before, ProbedPartition copy)
+  /// Clients choose the timestamps of records. So the loss is measured by the markers, and by how
+  /// far the partition was ahead of the whole mirror.
+  private void checkLoss(TopicPartition name, ProbedPartition copy, long completeMs)
       throws Refusal {
-    boolean isCut = copy.cut() < copy.endOffset();
-    if (isCut && !operation.request.truncates() && copy.cutMs() > MAX_CUT_MS) {
+    long lossMs =
+        Math.max(copy.cutMs(), operation.services.clock().wallMs() - copy.lagMs() - completeMs);
+    if (copy.cut() < copy.endOffset() && !operation.request.truncates() && lossMs > MAX_CUT_MS) {
       throw new Refusal(
-          "to keep transactions whole, at least the last %d s of %s would be cut off, because another partition is behind. Run it again with --truncate to accept that, or with --keep-all; 'resume' continues mirroring",
-          copy.cutMs() / 1000, name);
+          "to keep transactions whole, %s would be set back by %d s or more, because another partition is behind. Run it again with --truncate to accept that, or with --keep-all; 'resume' continues mirroring",
+          name, lossMs / 1000);
     }
+  }
+
+  private static MirroredPartition cut(MirroredPartition before, ProbedPartition copy) {
+    boolean isCut = copy.cut() < copy.endOffset();
     // Each cluster that has had the partition since its last record may have skipped offsets too.
     int clusters =
         Math.max(

@@ -1,12 +1,15 @@
 package io.millrace.mirror.operation;
 
 import io.millrace.broker.api.LatestMetadata;
+import io.millrace.metadata.Partition;
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirrorRecord;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.state.MirrorServices;
+import io.millrace.mirror.state.MirrorStore;
 import io.millrace.mirror.state.Refusal;
 import io.millrace.mirror.sync.Probe;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.AlterMirrorRequest;
 import io.millrace.protocol.message.AlterMirrorResponse;
 import io.millrace.protocol.message.ErrorCode;
@@ -70,22 +73,31 @@ public final class Operations {
       case "reverse" -> new Setup(operation).reverse();
       case "pause" -> operation.insist(() -> pause(operation));
       case "resume" -> operation.insist(() -> resume(operation));
-      case "promote" -> new Promotion(operation).run();
-      case "failover" -> new Failover(operation).run();
-      case "remove" -> {
-        operation
-            .store()
-            .write(
-                List.of(
-                    MirrorRecord.builder()
-                        .name(operation.name)
-                        .version(operation.mirror().version())
-                        .isRemoved(true)
-                        .build()));
-        operation.lines.add("The mirror is removed. Its topics, ACLs and quotas stay.");
+      case "promote" -> {
+        new Promotion(operation).run();
+        new RegistryHandover(operation).finish(true);
       }
+      case "failover" -> {
+        new Failover(operation).run();
+        new RegistryHandover(operation).finish(false);
+      }
+      case "remove" -> remove(operation);
       default -> throw new Refusal("this version has no action '%s'", operation.request.action());
     }
+  }
+
+  private static void remove(Operation operation) throws IOException, InterruptedException {
+    new RegistryHandover(operation).finish(false);
+    operation
+        .store()
+        .write(
+            List.of(
+                MirrorRecord.builder()
+                    .name(operation.name)
+                    .version(operation.mirror().version())
+                    .isRemoved(true)
+                    .build()));
+    operation.lines.add("The mirror is removed. Its topics, ACLs and quotas stay.");
   }
 
   private static void pause(Operation operation) throws IOException, InterruptedException {
@@ -104,6 +116,14 @@ public final class Operations {
         new ArrayList<>(
             operation.topics(
                 state -> state == MirrorState.PAUSED || state == MirrorState.FAILING_OVER));
+    // A failover may have ended a truncation without the replicas that are away.
+    for (TopicPartition name :
+        MirrorStore.partitions(operation.topics(MirrorState.FAILING_OVER::equals))) {
+      if (operation.services.image().partition(name).filter(Partition::isFullyInSync).isEmpty()) {
+        throw new IOException(
+            name + " is failing over, and can resume only when all its replicas are in sync");
+      }
+    }
     int count = topics.size() + halted.size();
     if (operation.request.truncates()) {
       new Realignment(operation).run(halted);

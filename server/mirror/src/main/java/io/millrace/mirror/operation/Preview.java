@@ -11,6 +11,8 @@ import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.remote.Brokers;
 import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.Source;
+import io.millrace.mirror.remote.SourceSettings;
+import io.millrace.mirror.schemas.SchemaCopy;
 import io.millrace.mirror.state.MirrorStore;
 import io.millrace.mirror.sync.AccessSync;
 import io.millrace.mirror.sync.GroupOffsets;
@@ -58,11 +60,7 @@ record Preview(Operation operation, MirrorRecord mirror, Source source) {
     section("ACLs and quotas", this::access);
     section("Groups", () -> groups(topics));
     section("Transactional producers", this::transactions);
-    String schemas = operation.services.settings().get(BrokerKeys.SCHEMA_REGISTRY_TOPIC);
-    operation.lines.add(
-        topics.stream().anyMatch(each -> each.name().equals(schemas))
-            ? "Schemas will be copied with topic '" + schemas + "'."
-            : "No schemas will be copied: they would have to be in topic '" + schemas + "'.");
+    section("Schemas", () -> schemas(topics));
     operation.lines.add(
         topics.stream().anyMatch(each -> each.sourceId().isZero())
             ? "The source has no topic ids, so all clients must be restarted when they move."
@@ -141,6 +139,20 @@ record Preview(Operation operation, MirrorRecord mirror, Source source) {
       all.addAll(response.results());
     }
     return all;
+  }
+
+  private void schemas(List<MirroredTopicRecord> topics) throws IOException {
+    String topic = operation.services.settings().get(BrokerKeys.SCHEMA_REGISTRY_TOPIC);
+    if (SourceSettings.hasRegistry(mirror)) {
+      list(
+          "Subjects whose schemas will be copied",
+          new SchemaCopy(operation.services, mirror).subjects());
+    } else if (topics.stream().anyMatch(each -> each.name().equals(topic))) {
+      operation.lines.add("Schemas will be copied with topic '" + topic + "'.");
+    } else {
+      operation.lines.add(
+          "No schemas will be copied: that needs the topic '" + topic + "', or --registry.");
+    }
   }
 
   private void access() throws IOException, InterruptedException {

@@ -40,6 +40,7 @@ record Promotion(Operation operation) {
       operation.lines.add("No topic is left to promote.");
       return;
     }
+    operation.insist(new RegistryHandover(operation)::copyAll);
     operation.insist(this::synchronize);
     long begun = operation.retry(HOLD_LIMIT.plusMillis(quietMs), this::checkReady);
     List<MirroredTopicRecord> held =

@@ -111,7 +111,7 @@ record Realignment(Operation operation) {
     if ((cut < copy.endOffset() && operation.services.isCompacted(name.topic()))
         || copy.mayLackTombstones()) {
       warnings.add(
-          name + " is compacted, and may differ from the source in any key. It is copied anew");
+          name + " is compacted, and may differ from the source in any key. It is copied again");
       after.truncateTo(0).startOffset(sourceStart);
     }
     return after.build();

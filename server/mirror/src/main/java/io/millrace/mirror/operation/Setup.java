@@ -75,6 +75,7 @@ record Setup(Operation operation) {
           operation.warnings.addAll(topics.problems());
           operation.warnings.addAll(topics.notes());
         });
+    operation.warnings.addAll(new RegistryHandover(operation).copy());
     List<MirroredTopicRecord> topics =
         operation.store().topics(operation.name, state -> !state.isOwn());
     for (String pattern : operation.request.topics()) {
@@ -105,6 +106,7 @@ record Setup(Operation operation) {
           && range < MAX_ID_RANGE) {
         changes.add(Features.toRecord(Features.PRODUCER_ID_RANGE, (short) (range + 1)));
       }
+      new RegistryHandover(operation).prepare(mirror);
       operation.store().write(changes);
       operation.warnings.addAll(access.notes());
       for (Acl acl : isReverse ? access.own() : List.<Acl>of()) {

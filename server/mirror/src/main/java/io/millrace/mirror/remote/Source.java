@@ -49,8 +49,7 @@ public final class Source implements Brokers, Closeable {
     } catch (IllegalArgumentException e) {
       throw new IOException("the address of the source: " + e.getMessage(), e);
     }
-    ClientSecurity security =
-        SourceSecurity.of(mirror, node.config().network().providers().reading(node.host().disk()));
+    ClientSecurity security = new SourceSettings(node, mirror).security();
     this.pool =
         new ConnectionPool(
             security.protect(node.host(), LOG::warn),
@@ -86,11 +85,11 @@ public final class Source implements Brokers, Closeable {
     String problem = "it has no address";
     for (Net.Endpoint address : addresses) {
       try {
+        Deadline deadline = clock.deadlineIn(METADATA_TIMEOUT);
+        short version =
+            pool.versions(address, deadline).newest(ApiKey.METADATA, ClusterView.VERSION);
         ApiMessage response =
-            pool.call(
-                address,
-                VersionedRequest.of(ApiKey.METADATA, ClusterView.VERSION, ClusterView.REQUEST),
-                clock.deadlineIn(METADATA_TIMEOUT));
+            call(address, ApiKey.METADATA, version, ClusterView.REQUEST, deadline);
         ClusterView fresh =
             ClusterView.of(
                 identified(response),
@@ -119,11 +118,15 @@ public final class Source implements Brokers, Closeable {
   ///
   /// @param isForFetches whether each response is valid only until the next request
   public ApiConnection connect(int broker, boolean isForFetches) throws IOException {
+    return connect(address(broker), isForFetches);
+  }
+
+  private ApiConnection connect(Net.Endpoint address, boolean isForFetches) throws IOException {
     Deadline deadline = clock.deadlineIn(METADATA_TIMEOUT);
     ApiConnection connection =
         isForFetches
-            ? pool.connectWithOneBuffer(address(broker), deadline)
-            : pool.connect(address(broker), deadline);
+            ? pool.connectWithOneBuffer(address, deadline)
+            : pool.connect(address, deadline);
     try {
       var _ =
           identified(
@@ -156,8 +159,12 @@ public final class Source implements Brokers, Closeable {
   @Override
   public ApiMessage send(int broker, ApiKey api, short version, ApiMessage request)
       throws IOException {
-    Net.Endpoint address = address(broker);
-    Deadline deadline = clock.deadlineIn(TIMEOUT);
+    return call(address(broker), api, version, request, clock.deadlineIn(TIMEOUT));
+  }
+
+  private ApiMessage call(
+      Net.Endpoint address, ApiKey api, short version, ApiMessage request, Deadline deadline)
+      throws IOException {
     boolean wasConnected = pool.isConnectedTo(address);
     try {
       return pool.call(address, api, version, request, deadline);
@@ -168,7 +175,7 @@ public final class Source implements Brokers, Closeable {
       // Only a request shows that an idle connection has died with a restart of its broker.
       LOG.info(
           "Mirror '{}' retries {} on a new connection: {}", mirror.name(), api, e.getMessage());
-      try (ApiConnection fresh = connect(broker, false)) {
+      try (ApiConnection fresh = connect(address, false)) {
         return fresh.call(api, version, request, deadline);
       }
     }

@@ -12,6 +12,8 @@ import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
 import io.millrace.mirror.remote.ClusterView;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.remote.Source;
+import io.millrace.mirror.remote.SourceSettings;
+import io.millrace.mirror.schemas.SchemaCopy;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.mirror.state.MirrorStore;
 import io.millrace.mirror.state.TopicChange;
@@ -43,6 +45,7 @@ public final class Steward {
 
   private static final Duration ROUND_PAUSE = Duration.ofMillis(700);
   private static final Duration SURVEY_PAUSE = Duration.ofSeconds(5);
+  private static final Duration SCHEMA_PAUSE = Duration.ofSeconds(15);
 
   /// A broker of the source may lack a topic because its metadata are old.
   private static final Duration GONE_AFTER = Duration.ofSeconds(8);
@@ -82,6 +85,7 @@ public final class Steward {
     return List.of(
         start("copy the offsets of groups", ROUND_PAUSE, rounds::advance),
         start("copy topics and ACLs", SURVEY_PAUSE, this::survey),
+        start("copy schemas", SCHEMA_PAUSE, this::copySchemas),
         start("finish an operation", ROUND_PAUSE, this::finishOperations));
   }
 
@@ -135,6 +139,12 @@ public final class Steward {
     }
     report("topics", topics.problems());
     notes = Stream.concat(access.notes().stream(), topics.notes().stream()).toList();
+  }
+
+  private void copySchemas() throws IOException, InterruptedException {
+    MirrorRecord mirror = services.store().mirror(name);
+    boolean copies = SourceSettings.hasRegistry(mirror) && !mirror.isStopped();
+    report("schemas", copies ? new SchemaCopy(services, mirror).run() : List.of());
   }
 
   private void report(String subject, List<String> found) {

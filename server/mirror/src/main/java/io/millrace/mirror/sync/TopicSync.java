@@ -13,6 +13,7 @@ import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
 import io.millrace.mirror.remote.Brokers;
 import io.millrace.mirror.remote.ClusterView;
 import io.millrace.mirror.remote.LogQueries;
+import io.millrace.mirror.remote.SourceSettings;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.mirror.state.Patterns;
 import io.millrace.mirror.state.Refusal;
@@ -67,11 +68,13 @@ public final class TopicSync {
   }
 
   /// Whether a topic of the source belongs to the mirror. Records are of no use without their
-  /// schemas, so the registry's topic does unless it is excluded.
+  /// schemas, so the registry's topic does unless it is excluded, or the schemas come over HTTP.
   public boolean selects(String name) {
-    boolean isNamed =
-        mirror.topics().contains(name)
-            || name.equals(services.settings().get(BrokerKeys.SCHEMA_REGISTRY_TOPIC));
+    boolean hasSchemas = name.equals(services.settings().get(BrokerKeys.SCHEMA_REGISTRY_TOPIC));
+    if (hasSchemas && SourceSettings.hasRegistry(mirror)) {
+      return false;
+    }
+    boolean isNamed = hasSchemas || mirror.topics().contains(name);
     boolean matches =
         !name.startsWith("__")
             && (mirror.topics().isEmpty() || Patterns.anyMatches(mirror.topics(), name));
@@ -321,6 +324,6 @@ public final class TopicSync {
     return topic.sourceId().isZero() || topic.sourceId().equals(found.topicId())
         ? Optional.empty()
         : Optional.of(
-            "it was created anew at the source. 'millrace mirror failover --topics' keeps the old one; after 'millrace topic delete' the new one is copied");
+            "it was recreated at the source. 'millrace mirror failover --topics' keeps the old one; after 'millrace topic delete' the new one is copied");
   }
 }

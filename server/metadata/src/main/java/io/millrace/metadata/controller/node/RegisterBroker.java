@@ -110,6 +110,7 @@ public record RegisterBroker(
                     true, false, before.map(Broker::mode).orElse(BrokerMode.NORMAL)));
     Optional<Outcome> refusal =
         unsupportedFeature(image, broker)
+            .or(() -> FeaturesInUse.refusal(image, brokerId, features))
             .or(() -> removal(image))
             .or(
                 () ->

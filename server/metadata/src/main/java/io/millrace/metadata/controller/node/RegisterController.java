@@ -9,6 +9,7 @@ import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.protocol.Uuid;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /// Registers a controller (KIP-919).
@@ -21,6 +22,10 @@ public record RegisterController(
 
   @Override
   public Decision<Outcome> decide(Situation situation) {
+    Optional<Outcome> refusal = FeaturesInUse.refusal(situation.image(), controllerId, features);
+    if (refusal.isPresent()) {
+      return Decision.unchanged(refusal.get());
+    }
     RegisteredController controller =
         new RegisteredController(controllerId, incarnationId, List.copyOf(endpoints), features);
     return controller.equals(situation.image().controllers().get(controllerId))
