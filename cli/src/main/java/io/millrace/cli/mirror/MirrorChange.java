@@ -171,8 +171,18 @@ abstract class MirrorChange extends AdminCommand {
           "Makes this cluster the mirror of one that has taken over its topics. Sets aside the records that only this one has.",
       mixinStandardHelpOptions = true)
   static final class Reverse extends WithSource {
+    @Option(
+        names = "--truncate",
+        description = "Drops those of the records that are only in the object store.")
+    private boolean truncates;
+
     Reverse() {
       super("reverse");
+    }
+
+    @Override
+    AlterMirrorRequest.Builder request() throws IOException {
+      return super.request().truncates(truncates);
     }
   }
 

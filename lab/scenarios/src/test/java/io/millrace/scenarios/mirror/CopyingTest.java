@@ -236,7 +236,7 @@ final class CopyingTest extends TwoSites {
     awaitHalted("a");
 
     assertThat(west.read("a")).containsExactly("0=x", "1=y", "2=lost", "3=too");
-    assertThat(west.differences("a")).containsExactly("a-0: the records at offset 2 differ");
+    assertThat(west.differences("a")).endsWith("a-0: the records at offset 2 differ");
     assertThatThrownBy(() -> west.order(command("promote"))).hasMessageContaining("'a' is halted");
     assertThat(west.order(command("resume").truncates(true)))
         .contains("Offsets 2 to 3 of a-0 are set aside");
@@ -464,5 +464,38 @@ final class CopyingTest extends TwoSites {
     assertThat(west.cluster.image().topic("a")).isEmpty();
     west.order(command("remove"));
     assertThat(west.cluster.image().mirrors()).isEqualTo(Mirrors.NONE);
+  }
+
+  @Test
+  void checkNamesLowerLimitsAndTheSourcesDefaultsAreCopied() {
+    start(
+        new MirrorSite(
+            simulation,
+            "east",
+            1,
+            "offsets.retention.minutes",
+            "100000",
+            "log.message.timestamp.after.max.ms",
+            "9000000"),
+        new MirrorSite(simulation, "west", 1));
+
+    assertThat(west.order(command("check", east))).contains("offsets.retention.minutes=100000");
+    mirror();
+    assertThat(west.cluster.image().config(ConfigResource.topic("a")))
+        .containsEntry("message.timestamp.after.max.ms", "9000000");
+  }
+
+  @Test
+  void verifyDoesNotPassACopyThatIsBehind() {
+    start();
+    mirror();
+    west.order(command("pause"));
+    east.write("a", "z");
+    var topic = west.status("a");
+
+    assertThat(west.ask(client -> MirrorSite.mirrors(client).verify(topic)).differences())
+        .singleElement()
+        .asString()
+        .contains("the copy is paused");
   }
 }

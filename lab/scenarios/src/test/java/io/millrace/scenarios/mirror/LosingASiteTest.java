@@ -154,4 +154,67 @@ final class LosingASiteTest extends TwoSites {
             west.cluster.image().producerIds().next() - east.cluster.image().producerIds().next())
         .isGreaterThan(1L << 46);
   }
+
+  @Test
+  void anOpenTransactionDoesNotCostThoseThatAreCommitted() {
+    start();
+    east.create("b", 1);
+    mirror();
+    openTransaction();
+    transact("kept");
+    pass(3);
+    west.cutFrom(east);
+
+    assertThat(west.order(command("failover"))).doesNotContain("set aside");
+    assertThat(west.read("b")).containsExactly("0=kept");
+  }
+
+  @Test
+  void whatTheOtherSiteHasDeletedIsFollowedOrNamed() {
+    start();
+    east.create("b", 1);
+    east.set("a", "segment.ms", "3600000");
+    mirror();
+    west.order(command("promote"));
+    west.run(client -> client.admin().topics().purge("b"));
+    west.run(
+        client ->
+            client
+                .admin()
+                .settings()
+                .change(SettingsOf.TOPIC, "a", Map.of("segment.ms", Optional.empty())));
+
+    assertThat(east.order(command("reverse", west))).contains("The source lacks topic 'b'");
+    assertThat(east.cluster.image().config(ConfigResource.topic("a")))
+        .doesNotContainKey("segment.ms");
+    east.order(command("promote"));
+    assertThat(west.order(command("reverse", east))).contains("Mirroring 2 topics");
+  }
+
+  @Test
+  void aTailThatIsOnlyInTheStoreIsNotDroppedUnasked() {
+    start(
+        new MirrorSite(simulation, "east", 1, MirrorSite.store(simulation, "east")),
+        new MirrorSite(simulation, "west", 1));
+    mirror();
+    west.order(command("failover"));
+    east.set(
+        "a",
+        "remote.storage.enable",
+        "true",
+        "local.retention.bytes",
+        "0",
+        "internal.segment.bytes",
+        "1024");
+    for (int i = 0; i < 5; i++) {
+      east.write("a", "tail".repeat(100));
+    }
+    pass(30);
+
+    assertThatThrownBy(() -> east.order(command("reverse", west)))
+        .hasMessageContaining("only in the object store");
+    assertThat(east.read("a")).hasSize(7);
+    assertThat(east.order(command("reverse", west).truncates(true))).contains("are dropped");
+    assertThat(east.read("a")).containsExactly("0=x", "1=y");
+  }
 }

@@ -95,6 +95,8 @@ public final class MirrorRun {
         "0.1");
     active.create(RISKY, 2, "unclean.leader.election.enable", "true", "min.insync.replicas", "1");
     insist(command("add", active));
+    standby.await(
+        "it has all topics", () -> standby.status().topics().size() == MirrorLoad.TOPICS.size());
     standby.awaitCopied();
     for (MirrorSite site : List.of(active, standby)) {
       site.set(RISKY, "min.insync.replicas", "1");
@@ -177,8 +179,8 @@ public final class MirrorRun {
     standby = old;
     awaitStable(active);
     load.audit(active);
-    attemptUnderFaults(command("reverse", active));
-    insist(command("reverse", active));
+    attemptUnderFaults(command("reverse", active).truncates(true));
+    insist(command("reverse", active).truncates(true));
     compare();
   }
 

@@ -228,4 +228,38 @@ final class MovingInTest extends TwoSites {
     west.write("a", "z");
     assertThat(east.read("a")).containsExactly("0=x", "1=y", "2=z");
   }
+
+  @Test
+  void aResetDuringAPauseIsCopiedAndADeletionIsListed() {
+    start();
+    east.commit("reset", A, 2);
+    east.commit("deleted", A, 2);
+    mirror();
+    west.order(command("pause"));
+    pass(2);
+    east.commit("reset", A, 1);
+    east.run(client -> client.admin().groups().delete("deleted"));
+    west.order(command("resume"));
+    west.awaitCopied();
+
+    assertThat(west.offsets("reset")).isEqualTo(Map.of(A, 1L));
+    assertThat(west.status().notes())
+        .singleElement()
+        .asString()
+        .contains("'deleted' is at offset 2 of a-0 here, and has none");
+  }
+
+  @Test
+  void aTopicThatIsCreatedAtTheSourceAfterThePromotionIsReported() {
+    start();
+    mirror();
+    west.order(command("promote"));
+    east.create("late", 1);
+    pass(7);
+
+    assertThat(west.status().problems())
+        .singleElement()
+        .asString()
+        .contains("'late' exists only at the source");
+  }
 }

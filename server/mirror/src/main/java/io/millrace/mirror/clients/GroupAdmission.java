@@ -109,7 +109,8 @@ public final class GroupAdmission {
                 there.stream().toList(),
                 services.store().topics(mirror, MirrorState::isCopying),
                 true)
-            .complete());
+            .complete(),
+        here.filter(Group::isUnjoined).isPresent());
   }
 
   private Optional<Group> findAtSource(String groupId, String mirror)
@@ -128,7 +129,8 @@ public final class GroupAdmission {
     }
   }
 
-  private void copyOffsets(String mirror, GroupOffsets offsets)
+  /// @param isCopy whether the group never had members here, so that a reset at the source counts
+  private void copyOffsets(String mirror, GroupOffsets offsets, boolean isCopy)
       throws IOException, InterruptedException {
     for (Map<TopicPartition, Position> positions : offsets.byGroup().values()) {
       Map<TopicPartition, Long> atSource =
@@ -143,6 +145,9 @@ public final class GroupAdmission {
         }
       }
       offsets.within(copied).advance(services);
+      if (isCopy) {
+        offsets.rewind(services);
+      }
     }
   }
 }

@@ -370,6 +370,7 @@ public final class PartitionCopy {
           .highWatermark(partition.highWatermark())
           .endOffset(log.logEndOffset())
           .cut(log.logEndOffset())
+          .storedEnd(log.firstOffset() < log.logStartOffset() ? log.logStartOffset() : 0)
           .lastEpoch(lastEpoch())
           .mayLackTombstones(topic != null && mayLackTombstones(topic))
           .isAgreed(partition.isAgreed())

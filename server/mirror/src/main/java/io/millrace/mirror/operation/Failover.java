@@ -164,7 +164,7 @@ record Failover(Operation operation) {
     }
     if (copy.cut() < copy.endOffset()) {
       line.append(
-          " Offsets up to %d are set aside, to keep transactions whole."
+          " Offsets up to %d are set aside, to keep transactions whole. Those that were committed there are aborted, with their earlier records."
               .formatted(copy.endOffset() - 1));
     }
     if (copy.lastStableOffset() < Math.min(copy.cut(), copy.highWatermark())) {

@@ -1,6 +1,7 @@
 package io.millrace.mirror.operation;
 
 import io.millrace.host.Tasks;
+import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.record.AccessControlEntryRecord;
@@ -19,6 +20,8 @@ import io.millrace.mirror.sync.GroupOffsets;
 import io.millrace.mirror.sync.TopicSync;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DescribeConfigsRequest;
+import io.millrace.protocol.message.DescribeConfigsResponse;
 import io.millrace.protocol.message.DescribeLogDirsRequest;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
 import io.millrace.protocol.message.ListTransactionsRequest;
@@ -37,6 +40,16 @@ import java.util.stream.Collectors;
 /// `check`: reads the source, and says what a mirror of it would do. It changes nothing.
 record Preview(Operation operation, MirrorRecord mirror, Source source) {
   private static final int MAX_NAMES = 20;
+
+  /// Clients that work at the source fail here, or lose their offsets, if one of these is lower.
+  private static final List<String> LIMITS =
+      List.of(
+          "offsets.retention.minutes",
+          "offset.metadata.max.bytes",
+          "transaction.max.timeout.ms",
+          "transactional.id.expiration.ms",
+          "group.max.session.timeout.ms",
+          "socket.request.max.bytes");
 
   void run() throws IOException, InterruptedException {
     operation.lines.add(
@@ -58,6 +71,7 @@ record Preview(Operation operation, MirrorRecord mirror, Source source) {
     operation.warnings.addAll(sync.notes());
     section("The disk space", () -> disk(topics));
     section("ACLs and quotas", this::access);
+    section("The limits of brokers", this::limits);
     section("Groups", () -> groups(topics));
     section("Transactional producers", this::transactions);
     section("Schemas", () -> schemas(topics));
@@ -155,6 +169,33 @@ record Preview(Operation operation, MirrorRecord mirror, Source source) {
     }
   }
 
+  private void limits() throws IOException, InterruptedException {
+    int broker = source.view().responder();
+    var resource =
+        DescribeConfigsRequest.DescribeConfigsResource.builder()
+            .resourceType(ConfigResource.Type.BROKER.id())
+            .resourceName(Integer.toString(broker))
+            .configurationKeys(LIMITS)
+            .build();
+    var request = DescribeConfigsRequest.builder().resources(List.of(resource)).build();
+    for (var result :
+        source
+            .call(broker, ApiKey.DESCRIBE_CONFIGS, 4, request, DescribeConfigsResponse.class)
+            .results()) {
+      source.check(result.errorCode(), "its settings");
+      for (var setting : result.configs()) {
+        String there = String.valueOf(setting.value());
+        String here = operation.services.settings().findText(setting.name()).orElse("").strip();
+        if ((there + " " + here).matches("[0-9]{1,18} [0-9]{1,18}")
+            && Long.parseLong(there) > Long.parseLong(here)) {
+          operation.warnings.add(
+              "The source has %s=%s, and this cluster only %s. Raise it here"
+                  .formatted(setting.name(), there, here));
+        }
+      }
+    }
+  }
+
   private void access() throws IOException, InterruptedException {
     AccessSync sync = new AccessSync(operation.services, mirror, source);
     List<MetadataRecord> changes = sync.plan();
@@ -192,6 +233,8 @@ record Preview(Operation operation, MirrorRecord mirror, Source source) {
       source.check(response.errorCode(), "its transactions");
       response.transactionStates().forEach(each -> ids.add(each.transactionalId()));
     }
-    list("Transactional ids that must stop before the promotion, and restart here after it", ids);
+    list(
+        "Transactional ids, as far as the mirror may describe them, that must stop before the promotion, and restart here after it",
+        ids);
   }
 }

@@ -95,13 +95,12 @@ record Realignment(Operation operation) {
       ProbedPartition copy,
       long cut,
       long sourceStart,
-      List<String> warnings) {
+      List<String> warnings)
+      throws Refusal {
     var after =
         before.toBuilder().endOffset(cut).startOffset(Math.min(before.startOffset(), sourceStart));
     if (cut < copy.endOffset()) {
-      warnings.add(
-          "Offsets %d to %d of %s are set aside. 'millrace cluster status' shows the file"
-              .formatted(cut, copy.endOffset() - 1, name));
+      describeLoss(name, copy, cut, warnings);
       after
           .truncateTo(cut)
           .lostFrom(cut)
@@ -115,6 +114,26 @@ record Realignment(Operation operation) {
       after.truncateTo(0).startOffset(sourceStart);
     }
     return after.build();
+  }
+
+  /// A leader can set aside only the records on its disk.
+  private void describeLoss(
+      TopicPartition name, ProbedPartition copy, long cut, List<String> warnings) throws Refusal {
+    if (cut < copy.storedEnd()) {
+      String range = "%d to %d of %s".formatted(cut, copy.storedEnd() - 1, name);
+      if (!operation.request.truncates()) {
+        throw new Refusal(
+            "offsets %s are only in the object store, and cannot be set aside. Save them with 'millrace consume', and run this again with --truncate",
+            range);
+      }
+      warnings.add("Offsets " + range + " were only in the object store, and are dropped");
+    }
+    long kept = Math.max(cut, copy.storedEnd());
+    if (kept < copy.endOffset()) {
+      warnings.add(
+          "Offsets %d to %d of %s are set aside. 'millrace cluster status' shows the file"
+              .formatted(kept, copy.endOffset() - 1, name));
+    }
   }
 
   /// The offset up to which both logs have the same leader epochs (KIP-279).

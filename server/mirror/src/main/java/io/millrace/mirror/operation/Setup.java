@@ -49,7 +49,7 @@ record Setup(Operation operation) {
 
   void add() throws IOException, InterruptedException {
     define(false);
-    copyTopics();
+    copyTopics(false);
   }
 
   void reverse() throws IOException, InterruptedException {
@@ -63,14 +63,17 @@ record Setup(Operation operation) {
                     operation.store().topics(operation.name, MirrorState.HALTED::equals).stream()
                         .filter(each -> each.reason().equals(REVERSING))
                         .toList()));
-    copyTopics();
+    copyTopics(true);
   }
 
-  private void copyTopics() throws IOException, InterruptedException {
+  private void copyTopics(boolean isReverse) throws IOException, InterruptedException {
     operation.insist(
         () -> {
           TopicSync topics =
               new TopicSync(operation.services, operation.mirror(), operation.source());
+          if (isReverse) {
+            topics.includeDeleted();
+          }
           topics.run(true);
           operation.warnings.addAll(topics.problems());
           operation.warnings.addAll(topics.notes());
@@ -109,10 +112,24 @@ record Setup(Operation operation) {
       new RegistryHandover(operation).prepare(mirror);
       operation.store().write(changes);
       operation.warnings.addAll(access.notes());
+      if (isReverse) {
+        warnOfOwnTopics(mirror, source);
+      }
       for (Acl acl : isReverse ? access.own() : List.<Acl>of()) {
         operation.warnings.add(
             "The source lacks an ACL of %s for '%s'. If it was revoked there, delete it here"
                 .formatted(acl.principal(), acl.resourceName()));
+      }
+    }
+  }
+
+  private void warnOfOwnTopics(MirrorRecord mirror, Source source) throws IOException {
+    TopicSync sync = new TopicSync(operation.services, mirror, source);
+    for (Topic topic : operation.services.image().topics().all()) {
+      if (sync.selects(topic.name()) && !source.view().topics().containsKey(topic.name())) {
+        operation.warnings.add(
+            "The source lacks topic '%s'. If it was deleted there, delete it here"
+                .formatted(topic.name()));
       }
     }
   }
@@ -210,7 +227,8 @@ record Setup(Operation operation) {
         records.add(
             sync.newTopic(described.name(), there).toBuilder()
                 .version(before == null ? 0 : before.version())
-                .settings(TopicSettings.vitalOf(image.config(ConfigResource.topic(topic.name()))))
+                .settings(
+                    TopicSettings.followedOf(image.config(ConfigResource.topic(topic.name()))))
                 .state(MirrorState.HALTED.code())
                 .reason(REVERSING)
                 .completeMs(described.sinceMs())

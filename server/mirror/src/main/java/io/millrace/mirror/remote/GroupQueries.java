@@ -45,7 +45,11 @@ public record GroupQueries(Brokers cluster) {
   private static final int FIRST_VERSION_WITH_GROUPS = 8;
   private static final int GROUPS_PER_REQUEST = 200;
 
-  public record Group(String id, int coordinator, boolean isShare, boolean hasMembers) {}
+  /// A group in one cluster.
+  ///
+  /// @param isUnjoined whether it is known never to have had a member there
+  public record Group(
+      String id, int coordinator, boolean isShare, boolean hasMembers, boolean isUnjoined) {}
 
   public record Position(long offset, int leaderEpoch, @Nullable String metadata) {}
 
@@ -78,7 +82,7 @@ public record GroupQueries(Brokers cluster) {
     }
     // A broker that is not the coordinator any more lists nothing either, but fails this.
     cluster.check(
-        offsets(List.of(new Group(id, broker, false, false)), false)
+        offsets(List.of(new Group(id, broker, false, false, false)), false)
             .errors
             .getOrDefault(id, ErrorCode.NONE)
             .code(),
@@ -126,7 +130,8 @@ public record GroupQueries(Brokers cluster) {
         listed.groupId(),
         broker,
         listed.groupType().equalsIgnoreCase("share"),
-        !state.equalsIgnoreCase("Empty") && !state.equalsIgnoreCase("Dead"));
+        !state.equalsIgnoreCase("Empty") && !state.equalsIgnoreCase("Dead"),
+        listed.protocolType().isEmpty());
   }
 
   /// Returns the offsets of the groups that have any, by group id.
@@ -248,7 +253,7 @@ public record GroupQueries(Brokers cluster) {
 
   /// The same group of another cluster in this one.
   public Group twin(Group group) throws IOException, InterruptedException {
-    return new Group(group.id, coordinator(group.id), group.isShare, false);
+    return new Group(group.id, coordinator(group.id), group.isShare, false, false);
   }
 
   /// Commits offsets, unless the group has members.
@@ -257,7 +262,8 @@ public record GroupQueries(Brokers cluster) {
     for (short error : group.isShare ? alterShare(group, offsets) : commitOffsets(group, offsets)) {
       if (error != ErrorCode.UNKNOWN_MEMBER_ID.code()
           && error != ErrorCode.NON_EMPTY_GROUP.code()) {
-        cluster.check(error, "the offsets of group " + group.id);
+        cluster.check(
+            error, "the offsets of group " + group.id + ". If that stays, exclude the group");
       }
     }
   }

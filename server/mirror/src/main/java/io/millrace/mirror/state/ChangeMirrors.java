@@ -65,7 +65,7 @@ public record ChangeMirrors(long version, List<MetadataRecord> changes)
     }
     MirroredTopicRecord known =
         change instanceof MirroredTopicRecord topic
-            ? image.mirrors().topics().get(topic.topicId())
+            ? TopicChange.current(image, topic.topicId())
             : null;
     return known == null ? 0 : known.version();
   }

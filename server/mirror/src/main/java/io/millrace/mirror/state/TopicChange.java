@@ -45,7 +45,14 @@ public final class TopicChange {
   TopicChange(Situation situation, MirroredTopicRecord wanted) {
     this.situation = situation;
     this.wanted = wanted;
-    this.before = situation.image().mirrors().topics().get(wanted.topicId());
+    this.before = current(situation.image(), wanted.topicId());
+  }
+
+  /// The record of a topic; null if it has none, or is purged.
+  static @Nullable MirroredTopicRecord current(ClusterImage image, Uuid id) {
+    return image.topic(id).isPresent() || image.topics().isKept(id)
+        ? image.mirrors().topics().get(id)
+        : null;
   }
 
   /// Whether the source's epoch has come so close that this cluster's has to be raised.

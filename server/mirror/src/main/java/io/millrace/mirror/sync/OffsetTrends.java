@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Decides from one reading to the next which offsets each cluster takes from the other.
@@ -30,7 +31,9 @@ final class OffsetTrends {
   private record Offset(Group group, Position position) {}
 
   /// The offsets to commit in each cluster.
-  record Changes(GroupOffsets local, GroupOffsets source) {}
+  ///
+  /// @param undecided by group, a note on an offset that is ahead here for no known reason
+  record Changes(GroupOffsets local, GroupOffsets source, Map<String, String> undecided) {}
 
   /// One cluster's offset. A reading may lack it while its coordinator moves.
   private static final class Side {
@@ -73,6 +76,12 @@ final class OffsetTrends {
         event = event == Event.LOCAL_RESET ? Event.NOTHING : event;
       } else if (atLocal < 0) {
         event = Event.LOCAL_RESET;
+      } else if (event == Event.NOTHING
+          && there != null
+          && here != null
+          && here.group.isUnjoined()) {
+        // Its offsets here are a copy, so the source's have fallen while nobody watched.
+        event = Event.SOURCE_RESET;
       }
     }
   }
@@ -91,7 +100,7 @@ final class OffsetTrends {
     trends.keySet().retainAll(keys);
     keys.removeIf(
         key -> ofSource.errors().containsKey(key.group) || ofLocal.errors().containsKey(key.group));
-    Changes changes = new Changes(new GroupOffsets(), new GroupOffsets());
+    Changes changes = new Changes(new GroupOffsets(), new GroupOffsets(), new TreeMap<>());
     for (Key key : keys) {
       decide(key, source.get(key), local.get(key), limits.get(key), changes);
     }
@@ -107,6 +116,20 @@ final class OffsetTrends {
     Trend trend = trends.computeIfAbsent(key, _ -> new Trend());
     trend.see(there, here);
     boolean isAhead = trend.local.known > trend.source.known;
+    if (here != null
+        && !hasMembers(here)
+        && trend.event == Event.NOTHING
+        && offset(here) > offset(there)) {
+      changes.undecided.computeIfAbsent(
+          key.group,
+          _ ->
+              "Group '%s' is at offset %d of %s here, and %s at the source. If it was reset or deleted there, do the same here"
+                  .formatted(
+                      key.group,
+                      offset(here),
+                      key.partition,
+                      there == null ? "has none" : "at " + offset(there)));
+    }
     if (trend.event == (isAhead ? Event.LOCAL_PROGRESS : Event.LOCAL_RESET)) {
       if (here != null && !hasMembers(there)) {
         // Some clients commit the leader's epoch, which the source does not know.

@@ -15,25 +15,35 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the offsets of groups, and records the mirror's progress.
 ///
-/// A round reads the offsets, *then* the [SettledTime], *then* the ends of the source's logs. It
-/// takes effect when the last stable offsets here have passed those ends. So no offset is beyond
-/// the copy, and none stands for output that the copy lacks.
+/// A round reads the offsets, *then* the [SettledTime], *then* the ends of the source's logs. Its
+/// progress is recorded when the high watermarks here have passed those ends, and its offsets take
+/// effect when the last stable offsets have. So no offset is beyond the copy, and none stands for
+/// output that the copy lacks.
 final class Rounds {
   /// Without transactions, the progress only gives a new leader its lag.
   private static final long PROGRESS_INTERVAL_MS = 30_000;
 
   private static final long STUCK_MS = 60_000;
+  private static final int MAX_NOTES = 20;
 
   private final MirrorServices services;
   private final String name;
   private OffsetTrends trends = new OffsetTrends();
   private boolean wasReadOnly;
   private @Nullable Round pending;
+
+  /// The oldest round that is copied, and waits for open transactions. Later rounds go on, so that
+  /// a failover keeps what was committed meanwhile.
+  private @Nullable Round unstable;
+
+  private volatile List<String> notes = List.of();
   private volatile long appliedMs = -1;
 
   private record Round(
@@ -53,24 +63,29 @@ final class Rounds {
     return appliedMs < 0 ? -1 : Math.max(0, services.clock().wallMs() - appliedMs);
   }
 
+  /// The groups whose offsets differ in a way that only an operator can settle.
+  List<String> notes() {
+    return notes;
+  }
+
   /// Finishes the pending round if it can, exchanges offsets, and begins the next round.
   void advance() throws IOException, InterruptedException {
     MirrorRecord mirror = services.store().mirror(name);
     // What groups did while they were independent must not reach the source.
     if (mirroring().isEmpty() || mirror.isReadOnly() != wasReadOnly) {
+      notes = List.of();
       trends = new OffsetTrends();
       wasReadOnly = mirror.isReadOnly();
     }
     if (mirroring().isEmpty()) {
       return;
     }
-    Round round = pending;
-    boolean isReached = false;
+    Round reached = null;
     try {
-      isReached = round != null && tryFinish(round);
+      reached = finish();
     } finally {
       // Resets, and the way back to the source, do not wait for the copy.
-      exchange(mirror, isReached ? round : null);
+      exchange(mirror, reached);
     }
   }
 
@@ -109,35 +124,71 @@ final class Rounds {
         new LogQueries(source).ends(MirrorStore.partitions(mirroring())));
   }
 
-  private boolean tryFinish(Round round) throws IOException, InterruptedException {
-    List<MirroredTopicRecord> covered =
-        mirroring().stream().filter(each -> each.sinceOffset() <= round.metadataOffset).toList();
-    long ageMs = services.clock().wallMs() - round.startedMs;
-    if (!new HashSet<>(MirrorStore.partitions(covered)).containsAll(round.ends.keySet())) {
-      pending = null; // A topic has changed its state.
-      return false;
-    }
+  /// Returns the round whose offsets may take effect now.
+  private @Nullable Round finish() throws IOException, InterruptedException {
+    pending = ifCurrent(pending);
+    unstable = ifCurrent(unstable);
     Probe probe = Probe.of(services, name);
-    for (Map.Entry<TopicPartition, Long> end : round.ends.entrySet()) {
-      ProbedPartition copy = probe.get(end.getKey());
-      if (copy.lastStableOffset() < end.getValue()) {
-        // After a truncation at the source, the end of this round may never be reached.
-        if (copy.endOffset() < end.getValue()
-            && new LogQueries(services.sources().of(name)).end(end.getKey()) < end.getValue()) {
-          pending = null;
+    Round round = pending;
+    if (round != null) {
+      Optional<TopicPartition> behind = firstBehind(round, probe, ProbedPartition::highWatermark);
+      if (behind.isEmpty()) {
+        pending = null;
+        record(round, probe);
+        if (unstable == null
+            || firstBehind(round, probe, ProbedPartition::lastStableOffset).isEmpty()) {
+          unstable = round;
         }
-        if (ageMs > STUCK_MS) {
-          throw new IOException(
-              "%s is stable up to offset %d, and they wait for %d"
-                  .formatted(end.getKey(), copy.lastStableOffset(), end.getValue()));
-        }
-        return false;
+      } else if (new LogQueries(services.sources().of(name)).end(behind.get())
+          < round.ends.getOrDefault(behind.get(), 0L)) {
+        pending = null; // After a truncation at the source, this end may never be reached.
       }
     }
-    pending = null;
-    record(round, probe);
+    return takeStable(probe);
+  }
 
-    return true;
+  private @Nullable Round takeStable(Probe probe) throws IOException {
+    Round oldest = unstable != null ? unstable : pending;
+    if (oldest == null) {
+      return null;
+    }
+    Optional<TopicPartition> behind = firstBehind(oldest, probe, ProbedPartition::lastStableOffset);
+    if (behind.isEmpty()) {
+      Round stable = unstable;
+      unstable = null;
+      return stable;
+    }
+    if (services.clock().wallMs() - oldest.startedMs > STUCK_MS) {
+      throw new IOException(
+          "%s is stable up to offset %d, and they wait for %d"
+              .formatted(
+                  behind.get(),
+                  probe.get(behind.get()).lastStableOffset(),
+                  oldest.ends.get(behind.get())));
+    }
+    return null;
+  }
+
+  /// Returns null if a topic of the round has changed its state since.
+  private @Nullable Round ifCurrent(@Nullable Round round) {
+    if (round == null) {
+      return null;
+    }
+    List<MirroredTopicRecord> covered =
+        mirroring().stream().filter(each -> each.sinceOffset() <= round.metadataOffset).toList();
+    return new HashSet<>(MirrorStore.partitions(covered)).containsAll(round.ends.keySet())
+        ? round
+        : null;
+  }
+
+  private static Optional<TopicPartition> firstBehind(
+      Round round, Probe probe, ToLongFunction<ProbedPartition> offset) throws IOException {
+    for (Map.Entry<TopicPartition, Long> end : round.ends.entrySet()) {
+      if (offset.applyAsLong(probe.get(end.getKey())) < end.getValue()) {
+        return Optional.of(end.getKey());
+      }
+    }
+    return Optional.empty();
   }
 
   private void record(Round round, Probe probe) throws IOException, InterruptedException {
@@ -170,6 +221,7 @@ final class Rounds {
             source,
             local,
             reached == null ? new GroupOffsets() : reached.offsets.within(reached.ends));
+    notes = changes.undecided().values().stream().limit(MAX_NOTES).toList();
     try {
       changes.local().commit(services.local(), services.host().tasks());
       if (reached != null) {

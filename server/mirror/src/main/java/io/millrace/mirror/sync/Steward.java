@@ -93,7 +93,7 @@ public final class Steward {
     return ProbeMirrorResponse.builder()
         .groupsAgeMs(rounds.ageMs())
         .problems(problems.values().stream().flatMap(List::stream).toList())
-        .notes(notes)
+        .notes(Stream.concat(notes.stream(), rounds.notes().stream()).toList())
         .build();
   }
 
@@ -182,10 +182,31 @@ public final class Steward {
     try {
       if (!promoted.isEmpty()) {
         report("late writes", lateWrites(promoted, services.sources().of(name)));
+        report("late topics", lateTopics(services.sources().of(name)));
       }
     } catch (IOException e) {
       LOG.debug("Cannot watch the source of mirror '{}' for late writes", name, e);
     }
+  }
+
+  private List<String> lateTopics(Source source) throws IOException {
+    MirrorRecord mirror = services.store().mirror(name);
+    TopicSync sync = new TopicSync(services, mirror, source);
+    Set<String> known =
+        services.image().mirrors().topics().values().stream()
+            .map(MirroredTopicRecord::name)
+            .collect(Collectors.toSet());
+    return source.view().topics().keySet().stream()
+        .filter(
+            topic ->
+                mirror.isStopped()
+                    && sync.selects(topic)
+                    && !known.contains(topic)
+                    && services.image().topic(topic).isEmpty())
+        .map(
+            "Topic '%s' exists only at the source. Run 'millrace mirror add' again to copy or exclude it"
+                ::formatted)
+        .toList();
   }
 
   private static List<String> lateWrites(List<MirroredTopicRecord> promoted, Source source)

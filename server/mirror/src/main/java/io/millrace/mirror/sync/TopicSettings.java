@@ -42,7 +42,10 @@ public record TopicSettings(Config broker) {
           "retention.bytes",
           "delete.retention.ms",
           "min.compaction.lag.ms",
+          "max.compaction.lag.ms",
           "max.message.bytes",
+          "message.timestamp.before.max.ms",
+          "message.timestamp.after.max.ms",
           "message.timestamp.type",
           "compression.type");
 
@@ -87,9 +90,9 @@ public record TopicSettings(Config broker) {
   }
 
   /// The settings of a topic that have to follow the source once it becomes a mirror.
-  public static List<CopiedSetting> vitalOf(Map<String, String> settings) {
+  public static List<CopiedSetting> followedOf(Map<String, String> settings) {
     return settings.entrySet().stream()
-        .filter(each -> VITAL.contains(each.getKey()))
+        .filter(each -> !Patterns.anyMatches(LOCAL, each.getKey()))
         .map(each -> CopiedSetting.builder().name(each.getKey()).value(each.getValue()).build())
         .toList();
   }

@@ -51,13 +51,20 @@ public final class TopicSync {
   private final List<String> notes = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
+  private boolean includesDeleted;
+
   public TopicSync(MirrorServices services, MirrorRecord mirror, Brokers source) {
     this.services = services;
     this.mirror = mirror;
     this.source = source;
   }
 
-  /// The settings that are left out.
+  /// Also copies the topics that this cluster has taken over, and then deleted.
+  public void includeDeleted() {
+    includesDeleted = true;
+  }
+
+  /// What is left out on purpose.
   public List<String> notes() {
     return notes.stream().distinct().toList();
   }
@@ -158,9 +165,14 @@ public final class TopicSync {
                 }
               } else if (!mirror.isStopped()
                   && !topic.isInternal()
-                  && !isTakenOver(image, topic.topicId())
                   && selects(name)
                   && !topic.partitions().isEmpty()) {
+                if (!includesDeleted && isTakenOver(image, topic.topicId())) {
+                  notes.add(
+                      "Topic '%s' is not copied: this cluster has taken it over, and deleted it. Once it is purged, 'millrace mirror reverse' copies it again"
+                          .formatted(name));
+                  return;
+                }
                 MirroredTopicRecord created = newTopic(name, topic);
                 TopicChange.obstacle(image, name, created.topicId())
                     .ifPresentOrElse(reason -> refuse(name, reason), () -> wanted.add(created));

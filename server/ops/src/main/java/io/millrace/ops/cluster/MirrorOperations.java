@@ -1,5 +1,6 @@
 package io.millrace.ops.cluster;
 
+import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.AlterMirrorRequest;
 import io.millrace.protocol.message.AlterMirrorResponse;
@@ -26,6 +27,9 @@ public final class MirrorOperations {
 
   /// A source that throttles, or reads from its store, may answer without records.
   private static final int MAX_EMPTY_READS = 5;
+
+  /// A copy of a topic in use is never complete. With this lag it counts as caught up.
+  private static final long MAX_LAG_MS = 3_000;
 
   private final ClusterOperations operations;
 
@@ -67,6 +71,14 @@ public final class MirrorOperations {
     long bytes = 0;
     long compacted = 0;
     List<String> differences = new ArrayList<>();
+    boolean isOwn =
+        List.of(MirrorState.PROMOTED.text(), MirrorState.FAILED_OVER.text())
+            .contains(topic.state());
+    if (!isOwn && (topic.lagOffsets() < 0 || topic.lagMs() > MAX_LAG_MS)) {
+      differences.add(
+          "%s: the copy is %s and %d s behind, so only its beginning is compared"
+              .formatted(topic.name(), topic.state(), topic.lagMs() / 1000));
+    }
     for (int index = 0; index < topic.ends().size(); index++) {
       long end = topic.ends().get(index);
       String difference = end < 0 ? "it has no leader" : "";
