@@ -173,7 +173,8 @@ abstract class MirrorChange extends AdminCommand {
   static final class Reverse extends WithSource {
     @Option(
         names = "--truncate",
-        description = "Drops those of the records that are only in the object store.")
+        description =
+            "Cuts off records even if clients still write, or they are only in the object store.")
     private boolean truncates;
 
     Reverse() {

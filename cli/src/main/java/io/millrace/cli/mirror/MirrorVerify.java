@@ -31,7 +31,15 @@ final class MirrorVerify extends AdminCommand {
   @Override
   protected void run(ClusterOperations client, PrintWriter out) throws IOException {
     for (DescribedMirrorTopic topic : chosen(client)) {
-      MirrorOperations.Comparison result = client.mirrors().verify(topic);
+      MirrorOperations.Comparison result;
+      try {
+        result = client.mirrors().verify(topic);
+      } catch (IOException e) {
+        out.println(Printable.text(topic.name() + " cannot be compared: " + e.getMessage()));
+        out.flush();
+        differs = true;
+        continue;
+      }
       out.printf(
           Locale.ROOT,
           "%s: %,d batches with %,d bytes are equal%s%n",

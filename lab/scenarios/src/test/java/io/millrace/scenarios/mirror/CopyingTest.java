@@ -239,7 +239,7 @@ final class CopyingTest extends TwoSites {
     assertThat(west.differences("a")).endsWith("a-0: the records at offset 2 differ");
     assertThatThrownBy(() -> west.order(command("promote"))).hasMessageContaining("'a' is halted");
     assertThat(west.order(command("resume").truncates(true)))
-        .contains("Offsets 2 to 3 of a-0 are set aside");
+        .contains("Offsets 2 to 3 of a-0", isTiered ? "are dropped" : "are set aside");
     west.awaitCopied();
     west.write("a", "forwarded");
     west.losePower();
@@ -286,7 +286,8 @@ final class CopyingTest extends TwoSites {
         .singleElement()
         .asString()
         .contains("among the deleted topics");
-    assertThatThrownBy(() -> west.order(command("remove"))).hasMessageContaining("still mirrored");
+    assertThatThrownBy(() -> west.order(command("remove")))
+        .hasMessageContainingAll("still mirrored", "--purge --id");
 
     west.run(client -> client.admin().topics().undelete("a"));
     west.awaitCopied();
@@ -497,5 +498,19 @@ final class CopyingTest extends TwoSites {
         .singleElement()
         .asString()
         .contains("the copy is paused");
+  }
+
+  @Test
+  void anAclThatIsRevokedAtTheNewSiteIsRevokedAtTheOld() {
+    start(WITH_ACLS);
+    allow(east, "ann");
+    mirror();
+    west.order(command("promote"));
+    east.order(command("reverse", west));
+    assertThat(east.cluster.image().accessRules().byId()).hasSize(1);
+    west.run(client -> client.admin().accessRules().remove(client.admin().accessRules().list()));
+    pass(7);
+
+    assertThat(east.cluster.image().accessRules().byId()).isEmpty();
   }
 }

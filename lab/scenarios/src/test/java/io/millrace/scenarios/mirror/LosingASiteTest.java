@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.fixture.Batches;
+import io.millrace.broker.fixture.SimulatedProgram;
+import io.millrace.client.Client;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.protocol.Uuid;
@@ -13,6 +15,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchResponse;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -216,5 +219,32 @@ final class LosingASiteTest extends TwoSites {
     assertThat(east.read("a")).hasSize(7);
     assertThat(east.order(command("reverse", west).truncates(true))).contains("are dropped");
     assertThat(east.read("a")).containsExactly("0=x", "1=y");
+  }
+
+  @Test
+  void afterADrillTheLiveSiteIsKeptAndCopiedAgain() {
+    start();
+    mirror();
+    west.order(command("failover"));
+    SimulatedProgram producer =
+        new SimulatedProgram(
+            simulation,
+            "producer",
+            (host, stopped) -> {
+              try (Client client = east.connect(host)) {
+                while (!stopped.getAsBoolean()) {
+                  client.topic("a").send("k", "live").join();
+                  host.clock().sleep(Duration.ofMillis(500));
+                }
+              }
+            });
+    producer.start();
+
+    assertThatThrownBy(() -> east.order(command("reverse", west)))
+        .hasMessageContaining("clients still write");
+    producer.stop();
+    west.run(client -> client.admin().topics().purge("a"));
+    mirror();
+    assertThat(west.read("a")).isEqualTo(east.read("a"));
   }
 }

@@ -12,12 +12,15 @@ import io.millrace.metadata.record.MirrorRecord;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
 import io.millrace.mirror.remote.ClusterView;
+import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.remote.Source;
+import io.millrace.mirror.state.MirrorStore;
 import io.millrace.mirror.state.Patterns;
 import io.millrace.mirror.state.Refusal;
 import io.millrace.mirror.sync.AccessSync;
 import io.millrace.mirror.sync.TopicSettings;
 import io.millrace.mirror.sync.TopicSync;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.AlterMirrorRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeMirrorsRequest;
@@ -26,8 +29,10 @@ import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirror;
 import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirrorTopic;
 import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -36,6 +41,7 @@ import java.util.Optional;
 record Setup(Operation operation) {
   static final String REVERSING = "'millrace mirror reverse' has not ended. Run it again";
   private static final int MAX_BYTES = 100_000;
+  private static final Duration QUIET_TIME = Duration.ofSeconds(2);
 
   /// With more, producer ids would not be exact as JavaScript numbers.
   private static final int MAX_ID_RANGE = 80;
@@ -49,7 +55,7 @@ record Setup(Operation operation) {
 
   void add() throws IOException, InterruptedException {
     define(false);
-    copyTopics(false);
+    copyTopics();
   }
 
   void reverse() throws IOException, InterruptedException {
@@ -63,17 +69,15 @@ record Setup(Operation operation) {
                     operation.store().topics(operation.name, MirrorState.HALTED::equals).stream()
                         .filter(each -> each.reason().equals(REVERSING))
                         .toList()));
-    copyTopics(true);
+    copyTopics();
   }
 
-  private void copyTopics(boolean isReverse) throws IOException, InterruptedException {
+  private void copyTopics() throws IOException, InterruptedException {
     operation.insist(
         () -> {
           TopicSync topics =
               new TopicSync(operation.services, operation.mirror(), operation.source());
-          if (isReverse) {
-            topics.includeDeleted();
-          }
+          topics.includeDeleted();
           topics.run(true);
           operation.warnings.addAll(topics.problems());
           operation.warnings.addAll(topics.notes());
@@ -85,6 +89,12 @@ record Setup(Operation operation) {
       if (topics.stream().noneMatch(each -> Patterns.matches(pattern, each.name()))) {
         operation.warnings.add("No mirrored topic matches '" + pattern + "' yet");
       }
+    }
+    int own = operation.store().topics(operation.name, MirrorState::isOwn).size();
+    if (own > 0) {
+      operation.lines.add(
+          "This cluster has taken over %s. To copy one again, purge it here and repeat this command."
+              .formatted(Operation.count(own, "topic")));
     }
     operation.lines.add(
         "Mirroring %s from cluster %s."
@@ -99,10 +109,16 @@ record Setup(Operation operation) {
           && takenOver(mirror, source).isEmpty()
           && operation.store().topics(operation.name, state -> !state.isOwn()).isEmpty()) {
         throw new Refusal(
-            "the source has taken over no topic from this cluster. Run 'millrace mirror failover' or 'promote' there first");
+            "the source has taken over no topic from this cluster. Run 'millrace mirror failover' or 'promote' there first. If this cluster is empty, use 'add'");
+      }
+      if (isReverse && !operation.request.truncates()) {
+        requireQuiet(takenOver(mirror, source));
       }
       List<MetadataRecord> changes = new ArrayList<>(List.of(mirror));
       AccessSync access = new AccessSync(operation.services, mirror, source);
+      if (isReverse) {
+        access.adoptCommon();
+      }
       changes.addAll(access.plan());
       short range = operation.services.image().features().level(Features.PRODUCER_ID_RANGE);
       if (describe(source).filter(other -> other.producerIdRange() == range).isPresent()
@@ -120,6 +136,22 @@ record Setup(Operation operation) {
             "The source lacks an ACL of %s for '%s'. If it was revoked there, delete it here"
                 .formatted(acl.principal(), acl.resourceName()));
       }
+    }
+  }
+
+  /// After a failover drill, this is the site that has the producers.
+  private void requireQuiet(List<MirroredTopicRecord> topics)
+      throws IOException, InterruptedException {
+    LogQueries logs = new LogQueries(operation.services.local());
+    Map<TopicPartition, Long> before =
+        logs.ends(
+            MirrorStore.partitions(topics).stream()
+                .filter(name -> operation.services.image().partition(name).isPresent())
+                .toList());
+    operation.services.clock().sleep(QUIET_TIME);
+    if (!logs.ends(before.keySet()).equals(before)) {
+      throw new Refusal(
+          "clients still write to this cluster, and their records would be cut off. Stop them, or add --truncate");
     }
   }
 

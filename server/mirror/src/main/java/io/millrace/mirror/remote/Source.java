@@ -108,7 +108,7 @@ public final class Source implements Brokers, Closeable {
     MetadataResponse metadata = (MetadataResponse) response;
     if (!mirror.clusterId().isEmpty() && !mirror.clusterId().equals(metadata.clusterId())) {
       throw new IOException(
-          "this is cluster %s, not %s. If the source has a new address, run 'millrace mirror add' again with it"
+          "this is cluster %s, not %s. If the source has a new address, run 'millrace mirror add' again with it. Another cluster needs a mirror of another name"
               .formatted(metadata.clusterId(), mirror.clusterId()));
     }
     return metadata;

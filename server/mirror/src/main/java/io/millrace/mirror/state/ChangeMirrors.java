@@ -75,7 +75,7 @@ public record ChangeMirrors(long version, List<MetadataRecord> changes)
     ClusterImage image = situation.image();
     if (change instanceof MirrorRecord mirror) {
       requireVersion(image, mirror, mirror.version(), "mirror '" + mirror.name() + "'");
-      check(mirror, image.mirrors());
+      check(mirror, image);
       return List.of(mirror.toBuilder().version(version).build());
     } else if (change instanceof MirroredTopicRecord topic) {
       requireVersion(image, topic, topic.version(), "topic '" + topic.name() + "'");
@@ -109,7 +109,8 @@ public record ChangeMirrors(long version, List<MetadataRecord> changes)
     }
   }
 
-  private static void check(MirrorRecord mirror, Mirrors all) throws Refusal {
+  private static void check(MirrorRecord mirror, ClusterImage image) throws Refusal {
+    Mirrors all = image.mirrors();
     if (mirror.version() == 0 && all.byName().size() >= MAX_MIRRORS) {
       throw new Refusal("a cluster can have %d mirrors. Remove one first", MAX_MIRRORS);
     }
@@ -117,6 +118,12 @@ public record ChangeMirrors(long version, List<MetadataRecord> changes)
       if (mirror.isRemoved()
           && topic.mirror().equals(mirror.name())
           && all.isMirrored(topic.topicId())) {
+        if (image.topic(topic.topicId()).isEmpty()) {
+          // Another topic may have its name by now.
+          throw new Refusal(
+              "a deleted topic is still mirrored. Undelete it, or run 'millrace topic delete %s --purge --id %s'",
+              topic.name(), topic.topicId());
+        }
         throw new Refusal(
             "topic '%s' is still mirrored. Run 'promote' or 'failover' to keep it, or 'pause' and then 'millrace topic delete --purge'",
             topic.name());

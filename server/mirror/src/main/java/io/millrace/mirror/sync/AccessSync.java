@@ -57,11 +57,18 @@ public final class AccessSync {
   private final List<MetadataRecord> changes = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
 
+  private boolean adoptsCommon;
+
   public AccessSync(MirrorServices services, MirrorRecord mirror, Brokers source) {
     this.services = services;
     this.mirror = mirror;
     this.source = source;
     this.image = services.image();
+  }
+
+  /// Treats what both clusters have as copied, so that the source can revoke it from now on.
+  public void adoptCommon() {
+    adoptsCommon = true;
   }
 
   /// What cannot be copied, each with the way out.
@@ -95,19 +102,22 @@ public final class AccessSync {
           "the source has ACLs, but this cluster would let everybody read its records. Set authorizer.class.name on all nodes, or add the mirror with --no-acls");
     }
     long mark = mark(mirror.name());
+    Set<Acl> missing = new LinkedHashSet<>(wanted);
     image
         .accessRules()
         .byId()
         .forEach(
             (id, acl) -> {
-              if (id.mostSignificantBits() == mark && !wanted.contains(acl)) {
+              boolean isCopied = id.mostSignificantBits() == mark;
+              if (wanted.contains(acl) ? adoptsCommon && !isCopied : isCopied) {
                 changes.add(RemoveAccessControlEntryRecord.builder().id(id).build());
-              } else if (!wanted.contains(acl)) {
+              } else if (wanted.contains(acl)) {
+                missing.remove(acl);
+              } else {
                 own.add(acl);
               }
             });
-    image.accessRules().byId().values().forEach(wanted::remove);
-    wanted.forEach(acl -> changes.add(acl.toRecord(idOf(acl, mark))));
+    missing.forEach(acl -> changes.add(acl.toRecord(idOf(acl, mark))));
   }
 
   /// The id depends only on the ACL, so that two tasks do not copy it twice.

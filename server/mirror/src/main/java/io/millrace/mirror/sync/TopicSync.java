@@ -169,7 +169,7 @@ public final class TopicSync {
                   && !topic.partitions().isEmpty()) {
                 if (!includesDeleted && isTakenOver(image, topic.topicId())) {
                   notes.add(
-                      "Topic '%s' is not copied: this cluster has taken it over, and deleted it. Once it is purged, 'millrace mirror reverse' copies it again"
+                      "Topic '%s' is not copied: this cluster has taken it over, and deleted it. Once it is purged, 'millrace mirror add' copies it again"
                           .formatted(name));
                   return;
                 }
