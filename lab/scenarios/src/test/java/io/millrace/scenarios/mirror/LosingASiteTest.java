@@ -233,7 +233,7 @@ final class LosingASiteTest extends TwoSites {
             (host, stopped) -> {
               try (Client client = east.connect(host)) {
                 while (!stopped.getAsBoolean()) {
-                  client.topic("a").send("k", "live").join();
+                  var _ = client.topic("a").send("k", "live");
                   host.clock().sleep(Duration.ofMillis(500));
                 }
               }

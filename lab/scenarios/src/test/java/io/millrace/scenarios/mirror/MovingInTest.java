@@ -262,4 +262,28 @@ final class MovingInTest extends TwoSites {
         .asString()
         .contains("'late' exists only at the source");
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberThatHasCommittedNothingBlocksThePromotion(boolean isClassic) {
+    start();
+    // Our client commits as soon as it has joined.
+    west.taps.add(
+        exchange -> {
+          if (exchange.api() == ApiKey.OFFSET_FETCH) {
+            exchange.changeAnswer(
+                OffsetFetchResponse.class, _ -> OffsetFetchResponse.builder().build());
+          }
+        });
+    mirror();
+    var _ =
+        member(
+            east,
+            isClassic ? ProductClients.CLASSIC_GROUPS : ProductClients.NEWEST,
+            new ArrayList<>());
+
+    assertThat(west.offsets("readers")).isEmpty();
+    assertThatThrownBy(() -> west.order(command("promote")))
+        .hasMessageContaining("group 'readers' has members");
+  }
 }

@@ -12,7 +12,7 @@ final class HaltException extends Exception {
 
   static HaltException diverged(TopicPartition name, long from, long end) {
     return new HaltException(
-        "the source no longer has offsets %d to %d of %s, or has other records there. 'millrace mirror resume --truncate' sets them aside here; 'failover' keeps them"
+        "the source no longer has offsets %d to %d of %s, or has other records there, and perhaps before. 'millrace mirror resume --truncate' sets them aside here; 'failover' keeps them"
             .formatted(Math.min(from, end - 1), end - 1, name));
   }
 }

@@ -2,10 +2,12 @@ package io.millrace.mirror.operation;
 
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.mirror.remote.AssignedTopics;
 import io.millrace.mirror.remote.ClusterView;
 import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.state.MirrorStore;
+import io.millrace.mirror.state.Patterns;
 import io.millrace.mirror.state.Refusal;
 import io.millrace.mirror.sync.AccessSync;
 import io.millrace.mirror.sync.GroupOffsets;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /// `promote`: makes mirrored topics this cluster's own, without losing or repeating a record.
 ///
@@ -102,7 +105,27 @@ record Promotion(Operation operation) {
       checkWriters(name, copy);
     }
     var _ = lastOffsets(topics);
+    checkMembers(topics);
     return operation.services.clock().nanos();
+  }
+
+  private void checkMembers(List<MirroredTopicRecord> topics)
+      throws IOException, InterruptedException {
+    for (GroupQueries.Group group : new GroupQueries(operation.source()).list().values()) {
+      if (group.hasMembers()
+          && !Patterns.anyMatches(operation.mirror().excludedGroups(), group.id())) {
+        Set<String> assigned = new AssignedTopics(operation.source()).of(group);
+        if (topics.stream().anyMatch(each -> assigned.contains(each.name()))) {
+          throw leftBehind(group.id());
+        }
+      }
+    }
+  }
+
+  private static IOException leftBehind(String group) {
+    return new IOException(
+        "group '%s' has members at the source, which would get no more records. Move them, or exclude the group"
+            .formatted(group));
   }
 
   private void checkWriters(TopicPartition name, ProbedPartition copy) throws IOException {
@@ -124,9 +147,7 @@ record Promotion(Operation operation) {
     GroupOffsets offsets =
         GroupOffsets.read(operation.source(), operation.mirror(), topics).complete();
     if (!offsets.active().isEmpty()) {
-      throw new IOException(
-          "group '%s' has members at the source, which would get no more records. Move them, or exclude the group"
-              .formatted(offsets.active().getFirst()));
+      throw leftBehind(offsets.active().getFirst());
     }
     // Only these, because groups of other topics may be in a transaction all the time.
     return GroupOffsets.read(source, offsets.byGroup().keySet(), topics, true).complete();

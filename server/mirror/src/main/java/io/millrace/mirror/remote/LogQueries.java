@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record LogQueries(Brokers cluster) {
   private static final long LATEST = -1;
   private static final long EARLIEST = -2;
+  private static final int MAX_THROTTLED = 30;
   private static final int FETCH_BYTES = 4 << 20;
 
   /// The version that has tagged fields, and still names topics.
@@ -138,11 +139,25 @@ public record LogQueries(Brokers cluster) {
   /// Reads some batches from `offset` on. The last one may be incomplete.
   public ByteBuffer read(TopicPartition name, long offset)
       throws IOException, InterruptedException {
+    // A broker that throttles delays the next request, and a smaller one fits the quota sooner.
+    for (int attempt = 0; attempt < MAX_THROTTLED; attempt++) {
+      ByteBuffer batches = tryRead(name, offset, Math.max(1, FETCH_BYTES >> attempt));
+      if (batches != null) {
+        return batches;
+      }
+    }
+    throw new IOException(
+        "a quota of %s holds back %s. Raise it, or try again later".formatted(cluster, name));
+  }
+
+  /// Returns null if the response is throttled.
+  private @Nullable ByteBuffer tryRead(TopicPartition name, long offset, int maxBytes)
+      throws IOException, InterruptedException {
     var partition =
         FetchPartition.builder()
             .partition(name.partition())
             .fetchOffset(offset)
-            .partitionMaxBytes(FETCH_BYTES);
+            .partitionMaxBytes(maxBytes);
     var topic = FetchTopic.builder().topic(name.topic()).partitions(List.of(partition.build()));
     int leader = cluster.view().led(name).leaderId();
     var request =
@@ -158,7 +173,7 @@ public record LogQueries(Brokers cluster) {
       cluster.check(response.errorCode(), name);
       // A response that a quota has throttled has no topics.
       if (response.responses().isEmpty()) {
-        return ByteBuffer.allocate(0);
+        return null;
       }
       PartitionData data = response.responses().getFirst().partitions().getFirst();
       cluster.check(data.errorCode(), name);

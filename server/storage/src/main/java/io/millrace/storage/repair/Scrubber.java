@@ -173,6 +173,10 @@ public final class Scrubber {
         piece.isFull = false;
         int end = scanner.scan(begin, size, piece.nextOffset, true, piece);
         if (end < size && !piece.isFull) {
+          // After a deletion, a recreated topic has other records under the same path.
+          if (!logs.get().contains(log)) {
+            return true;
+          }
           LOG.error(
               "{} of {} is damaged on the disk after offset {}",
               segment,
