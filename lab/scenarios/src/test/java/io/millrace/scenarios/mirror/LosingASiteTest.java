@@ -13,6 +13,8 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.ListTransactionsRequest;
+import io.millrace.protocol.message.ListTransactionsResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -246,5 +248,24 @@ final class LosingASiteTest extends TwoSites {
     west.run(client -> client.admin().topics().purge("a"));
     mirror();
     assertThat(west.read("a")).isEqualTo(east.read("a"));
+  }
+
+  @Test
+  void theOldSiteAbortsItsOpenTransactions() {
+    start();
+    mirror();
+    openTransaction();
+    west.order(command("failover"));
+
+    assertThat(east.order(command("reverse", west))).contains("transaction of 'open' is aborted");
+    assertThat(
+            east.call(
+                    ListTransactionsResponse.class,
+                    ApiKey.LIST_TRANSACTIONS,
+                    0,
+                    ListTransactionsRequest.builder().build())
+                .transactionStates())
+        .singleElement()
+        .satisfies(each -> assertThat(each.transactionState()).isNotEqualTo("Ongoing"));
   }
 }

@@ -18,6 +18,7 @@ import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
+import io.millrace.protocol.message.OffsetFetchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -62,6 +62,7 @@ record Setup(Operation operation) {
     define(true);
     operation.insist(
         () -> operation.store().write(takenOver(operation.mirror(), operation.source())));
+    operation.insist(new StaleTransactions(operation)::abort);
     operation.insist(
         () ->
             new Realignment(operation)

@@ -1,5 +1,6 @@
 package io.millrace.mirror.remote;
 
+import io.millrace.coordinator.group.embedded.EmbeddedProtocol;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse;
