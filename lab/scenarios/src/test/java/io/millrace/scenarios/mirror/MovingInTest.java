@@ -18,6 +18,7 @@ import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
+import io.millrace.protocol.message.ListGroupsResponse;
 import io.millrace.protocol.message.OffsetFetchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -286,5 +287,30 @@ final class MovingInTest extends TwoSites {
     assertThat(west.offsets("readers")).isEmpty();
     assertThatThrownBy(() -> west.order(command("promote")))
         .hasMessageContaining("group 'readers' has members");
+  }
+
+  @Test
+  void aPromotionDoesNotMissTheGroupsOfACoordinatorThatMoves() {
+    start();
+    east.commit("readers", A, 1);
+    west.taps.add(
+        exchange -> {
+          if (exchange.api() == ApiKey.LIST_GROUPS) {
+            exchange.changeAnswer(
+                ListGroupsResponse.class, _ -> ListGroupsResponse.builder().build());
+          } else if (exchange.api() == ApiKey.OFFSET_FETCH) {
+            var moved =
+                OffsetFetchResponse.OffsetFetchResponseGroup.builder()
+                    .errorCode(ErrorCode.NOT_COORDINATOR.code())
+                    .build();
+            exchange.changeAnswer(
+                OffsetFetchResponse.class,
+                _ -> OffsetFetchResponse.builder().groups(List.of(moved)).build());
+          }
+        });
+    mirror();
+
+    assertThatThrownBy(() -> west.order(command("promote")))
+        .hasMessageContaining("NOT_COORDINATOR");
   }
 }

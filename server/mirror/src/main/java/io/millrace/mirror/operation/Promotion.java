@@ -4,6 +4,7 @@ import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.remote.AssignedTopics;
 import io.millrace.mirror.remote.ClusterView;
+import io.millrace.mirror.remote.Coordinators;
 import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.state.MirrorStore;
@@ -144,8 +145,10 @@ record Promotion(Operation operation) {
       throws IOException, InterruptedException {
     GroupQueries source = new GroupQueries(operation.source());
     source.requireAllCoordinators();
+    Coordinators coordinators = Coordinators.find(source);
     GroupOffsets offsets =
         GroupOffsets.read(operation.source(), operation.mirror(), topics).complete();
+    coordinators.requireInService();
     if (!offsets.active().isEmpty()) {
       throw leftBehind(offsets.active().getFirst());
     }

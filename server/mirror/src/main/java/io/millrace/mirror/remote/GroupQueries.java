@@ -91,15 +91,18 @@ public record GroupQueries(Brokers cluster) {
   }
 
   public int coordinator(String id) throws IOException, InterruptedException {
-    var found =
-        cluster.call(
-            cluster.view().responder(),
-            ApiKey.FIND_COORDINATOR,
-            3,
-            FindCoordinatorRequest.builder().key(id).build(),
-            FindCoordinatorResponse.class);
+    FindCoordinatorResponse found = findCoordinator(id);
     cluster.check(found.errorCode(), "group " + id);
     return found.nodeId();
+  }
+
+  FindCoordinatorResponse findCoordinator(String id) throws IOException, InterruptedException {
+    return cluster.call(
+        cluster.view().responder(),
+        ApiKey.FIND_COORDINATOR,
+        3,
+        FindCoordinatorRequest.builder().key(id).build(),
+        FindCoordinatorResponse.class);
   }
 
   private List<ListedGroup> listAt(int broker) throws IOException, InterruptedException {

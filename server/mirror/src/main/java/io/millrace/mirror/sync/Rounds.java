@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -80,13 +81,9 @@ final class Rounds {
     if (mirroring().isEmpty()) {
       return;
     }
-    Round reached = null;
-    try {
-      reached = finish();
-    } finally {
-      // Resets, and the way back to the source, do not wait for the copy.
-      exchange(mirror, reached);
-    }
+    AtomicReference<@Nullable Round> reached = new AtomicReference<>();
+    // Resets, and the way back to the source, do not wait for the copy.
+    Steps.both(() -> reached.set(finish()), () -> exchange(mirror, reached.get()));
   }
 
   private void exchange(MirrorRecord mirror, @Nullable Round reached)
@@ -96,13 +93,9 @@ final class Rounds {
     // Read after the progress is recorded: a failover that began before cuts at the earlier one.
     List<MirroredTopicRecord> topics = mirroring();
     GroupOffsets offsets = GroupOffsets.read(source, mirror, topics);
-    try {
-      commit(mirror, offsets, GroupOffsets.read(services.local(), mirror, topics), reached);
-    } finally {
-      if (pending == null) {
-        pending = begin(mirror, offsets, startedMs);
-      }
-    }
+    Steps.both(
+        () -> commit(mirror, offsets, GroupOffsets.read(services.local(), mirror, topics), reached),
+        () -> pending = pending != null ? pending : begin(mirror, offsets, startedMs));
   }
 
   private List<MirroredTopicRecord> mirroring() {
@@ -222,16 +215,18 @@ final class Rounds {
             local,
             reached == null ? new GroupOffsets() : reached.offsets.within(reached.ends));
     notes = changes.undecided().values().stream().limit(MAX_NOTES).toList();
-    try {
-      changes.local().commit(services.local(), services.host().tasks());
-      if (reached != null) {
-        appliedMs = reached.startedMs;
-      }
-    } finally {
-      if (!mirror.isReadOnly()) {
-        changes.source().commit(services.sources().of(name), services.host().tasks());
-      }
-    }
+    Steps.both(
+        () -> {
+          changes.local().commit(services.local(), services.host().tasks());
+          if (reached != null) {
+            appliedMs = reached.startedMs;
+          }
+        },
+        () -> {
+          if (!mirror.isReadOnly()) {
+            changes.source().commit(services.sources().of(name), services.host().tasks());
+          }
+        });
     source.complete();
     local.complete();
   }

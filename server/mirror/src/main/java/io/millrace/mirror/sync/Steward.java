@@ -132,11 +132,7 @@ public final class Steward {
 
     AccessSync access = new AccessSync(services, mirror, source);
     TopicSync topics = new TopicSync(services, mirror, source);
-    try {
-      services.store().write(access.plan());
-    } finally {
-      topics.run(true);
-    }
+    Steps.both(() -> services.store().write(access.plan()), () -> topics.run(true));
     report("topics", topics.problems());
     notes = Stream.concat(access.notes().stream(), topics.notes().stream()).toList();
   }
