@@ -35,6 +35,15 @@
       <artifactId>millrace-nodes</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- A sample request for every API. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-broker</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <classifier>fixtures</classifier>
+      <scope>test</scope>
+    </dependency>
     <!-- Kinds of brokers, a view of a cluster, and Kafka's tools as processes. -->
     <dependency>
       <groupId>io.millrace</groupId>

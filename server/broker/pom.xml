@@ -71,6 +71,19 @@
               </includes>
             </configuration>
           </execution>
+          <!-- For tests with real processes, which need no simulated logger. -->
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <classifier>fixtures</classifier>
+              <includes combine.self="override">
+                <include>io/millrace/broker/fixture/**</include>
+              </includes>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

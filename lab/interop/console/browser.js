@@ -67,3 +67,11 @@ export async function signIn(user, password) {
   await fill('Password', password);
   await button('Sign in');
 }
+
+/** Saves the page in light and dark, if SCREENSHOTS names a folder. */
+export async function look(name) {
+  for (const colorScheme of process.env.SCREENSHOTS ? ['dark', 'light'] : []) {
+    await page.emulateMedia({ colorScheme });
+    await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}-${colorScheme}.png`), fullPage: true });
+  }
+}

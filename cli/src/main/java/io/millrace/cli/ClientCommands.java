@@ -32,6 +32,7 @@ public final class ClientCommands {
               "schema",
               "config",
               "user",
+              "whoami",
               "kafka",
               "acl" ->
               true;

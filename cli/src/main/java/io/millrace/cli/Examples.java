@@ -55,6 +55,10 @@ final class Examples {
       millrace user list
       millrace user add alice --config admin.properties
       millrace user delete alice
+      millrace user groups
+      millrace user join alice ops
+      millrace user leave alice ops
+      millrace whoami --config alice.properties
       millrace acl list alice
       millrace acl add alice read,write 'topic:orders-*'
       millrace acl check alice write topic:orders-eu

@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.cli.access.AclCommand;
 import io.millrace.cli.access.UserCommand;
+import io.millrace.cli.access.WhoAmI;
 import io.millrace.cli.backup.BackupCommand;
 import io.millrace.cli.backup.RestoreCommand;
 import io.millrace.cli.client.ProfileCommand;
@@ -71,6 +72,7 @@ final class MillraceCommand implements Callable<Integer> {
           new Listed("config", Summary.CONFIG, ConfigCommand.class),
           new Listed("user", Summary.USER, UserCommand.class),
           new Listed("acl", Summary.ACL, AclCommand.class),
+          new Listed("whoami", Summary.WHOAMI, WhoAmI.class),
           new Listed("profile", Summary.PROFILE, ProfileCommand.class),
           new Listed("console", Summary.CONSOLE, ConsoleCommand.class),
           new Listed("completion", Summary.COMPLETION, Completion.class),

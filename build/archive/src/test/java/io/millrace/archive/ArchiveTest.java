@@ -33,6 +33,9 @@ final class ArchiveTest {
     assertThat(java.toFile().setExecutable(true)).isTrue();
 
     String folder = archive.getFileName().toString().replace(".tar.gz", "");
+    // Kerberos finds these as services, so jdeps does not report them.
+    assertThat(Files.readString(directory.resolve(folder + "/runtime/release")))
+        .contains("jdk.security.auth", "jdk.security.jgss");
     Process server =
         start(folder + "/bin/millrace", "server", "--set", "listeners=PLAINTEXT://127.0.0.1:0");
     try (var out = server.inputReader(StandardCharsets.UTF_8)) {

@@ -9,7 +9,10 @@ import picocli.CommandLine.Parameters;
 
 /// The arguments that name ACLs.
 final class AclArguments {
-  @Parameters(index = "0", paramLabel = "USER", description = "The name of a user, or '*' for all.")
+  @Parameters(
+      index = "0",
+      paramLabel = "USER",
+      description = "The name of a user, Group:NAME, or '*' for all.")
   private String user = "";
 
   @Parameters(index = "1", paramLabel = "OPERATIONS", description = "Such as read,write or all.")

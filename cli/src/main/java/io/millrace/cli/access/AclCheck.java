@@ -6,9 +6,11 @@ import io.millrace.client.admin.AccessRule;
 import io.millrace.ops.acl.AclDecision;
 import io.millrace.schema.text.Printable;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /// `millrace acl check`
 @Command(
@@ -21,6 +23,12 @@ import picocli.CommandLine.Mixin;
 final class AclCheck extends ClientCommand {
   @Mixin private final AclArguments arguments = new AclArguments();
 
+  @Option(
+      names = "--group",
+      paramLabel = "GROUP",
+      description = "A group that the user has from a token. Its stored groups count anyway.")
+  private List<String> groups = new ArrayList<>();
+
   @Override
   public int run(Client client, PrintWriter out) {
     List<AccessRule> asked;
@@ -30,7 +38,7 @@ final class AclCheck extends ClientCommand {
       throw usageError(String.valueOf(e.getMessage()));
     }
     boolean isAllowed = true;
-    for (AclDecision decision : AclDecision.all(client, asked)) {
+    for (AclDecision decision : AclDecision.all(client, asked, groups)) {
       out.println(Printable.message(decision.text()));
       isAllowed &= decision.isAllowed();
     }

@@ -8,8 +8,11 @@ import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `millrace user add`. The password is not an argument, because all users of a machine can see
@@ -25,12 +28,19 @@ final class UserAdd extends ClientCommand {
   @Parameters(paramLabel = "USER")
   private String user = "";
 
+  @Option(names = "--group", paramLabel = "GROUP", description = "Also adds it to this group.")
+  private List<String> groups = new ArrayList<>();
+
   @Override
   public int run(Client client, PrintWriter out) throws IOException {
     String password = password();
     if (password == null || password.isEmpty()) {
       say("no password was given");
       return FAILED;
+    }
+    // The groups come first, because they may have deny ACLs.
+    if (!groups.isEmpty()) {
+      client.admin().users().join(user, groups);
     }
     client.admin().users().set(user, password);
     out.println(Printable.message(user + " can authenticate"));

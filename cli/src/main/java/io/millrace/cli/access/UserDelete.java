@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "delete",
     aliases = "rm",
-    description = "Deletes users. Their ACLs stay.",
+    description = "Deletes users. Their ACLs and groups stay.",
     mixinStandardHelpOptions = true)
 final class UserDelete extends ClientCommand {
   @Parameters(arity = "1..*", paramLabel = "USER")

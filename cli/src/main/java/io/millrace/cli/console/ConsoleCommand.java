@@ -20,6 +20,7 @@ import io.millrace.schema.Registry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,6 +80,11 @@ public final class ConsoleCommand extends ClientCommand {
     @Override
     public Optional<String> user() {
       return Optional.empty();
+    }
+
+    @Override
+    public Set<String> groups() {
+      return Set.of();
     }
 
     @Override

@@ -37,6 +37,10 @@ final class ExportWarnings {
     if (!acls.isEmpty()) {
       lines.add("Kafka enforces the ACLs only with authorizer.class.name in server.properties.");
     }
+    if (!image.memberships().byUser().isEmpty() || acls.stream().anyMatch(Acl::isForGroup)) {
+      lines.add(
+          "Kafka has no groups of users, so ACLs for Group: neither allow nor deny: create them for each user.");
+    }
     for (String host : acls.stream().map(Acl::host).distinct().toList()) {
       if (host.contains("/") && version == KafkaVersion.V3_9) {
         lines.add(

@@ -20,7 +20,8 @@ public final class Summary {
   public static final String SCHEMA =
       "Lists, shows, adds, checks and deletes the schemas of a registry.";
   public static final String CONFIG = "Shows and changes the settings of brokers while they run.";
-  public static final String USER = "Lists, adds and deletes SCRAM users.";
+  public static final String USER = "Manages SCRAM users, and the groups of users.";
+  public static final String WHOAMI = "Shows who the cluster takes you for, with your groups.";
   public static final String ACL = "Lists, adds, deletes and checks ACLs.";
   public static final String PROFILE =
       "Names clusters, and chooses the one that commands work with.";

@@ -1,6 +1,8 @@
 package io.millrace.security;
 
 import io.millrace.host.Host;
+import io.millrace.security.kerberos.Gssapi;
+import io.millrace.security.kerberos.KerberosLogin;
 import io.millrace.security.oauth.TokenSource;
 import io.millrace.security.sasl.Credentials;
 import io.millrace.security.sasl.JaasLine;
@@ -56,12 +58,15 @@ public record ClientSecurity(Optional<TlsSettings> tls, Optional<Credentials> cr
     String mechanism = settings.getOrDefault("sasl.mechanism", "GSSAPI").strip();
     String text = settings.getOrDefault("sasl.jaas.config", "");
     Optional<JaasLine> line = text.isBlank() ? Optional.empty() : Optional.of(parse(text));
+    if (mechanism.equals(Gssapi.MECHANISM)) {
+      return KerberosLogin.of(settings, line);
+    }
     if (mechanism.equals(OAuthBearerServer.MECHANISM)) {
       return new TokenSource(settings, line.isEmpty() ? Map.of() : line.get().options());
     }
     if (!mechanism.equals("PLAIN") && Scram.forMechanism(mechanism).isEmpty()) {
       throw new IllegalArgumentException(
-          "sasl.mechanism: '%s' must be SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER"
+          "sasl.mechanism: '%s' must be SCRAM-SHA-512, SCRAM-SHA-256, PLAIN, OAUTHBEARER or GSSAPI"
               .formatted(mechanism));
     }
     if (mechanism.equals("PLAIN") && line.filter(JaasLine::isDelegationToken).isPresent()) {

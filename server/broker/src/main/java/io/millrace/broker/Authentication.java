@@ -2,11 +2,22 @@ package io.millrace.broker;
 
 import io.millrace.cluster.Node;
 import io.millrace.config.NetworkConfig;
+import io.millrace.config.SaslSettings;
+import io.millrace.config.identity.SignOnSettings;
+import io.millrace.host.Clock;
+import io.millrace.http.SingleSignOn;
 import io.millrace.listeners.Listeners;
+import io.millrace.listeners.login.BearerTokens;
+import io.millrace.listeners.login.ExternalNames;
+import io.millrace.listeners.login.IdentitySources;
 import io.millrace.listeners.login.ListenerAuthenticator;
 import io.millrace.listeners.login.NodeCredentials;
+import io.millrace.listeners.login.OpenIdProvider;
 import io.millrace.listeners.login.TokenSecrets;
 import io.millrace.listeners.login.Users;
+import io.millrace.listeners.pages.WebSignOn;
+import io.millrace.listeners.pages.WebTokens;
+import io.millrace.listeners.tunnel.Tunnels;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
@@ -28,11 +39,22 @@ final class Authentication {
   private final NetworkConfig network;
   private final CommittedMetadata metadata;
   private final Map<String, ListenerAuthenticator> byListener = new TreeMap<>();
+  private final IdentitySources sources;
+  private final WebTokens webTokens;
 
   Authentication(Node node, CommittedMetadata metadata, Listeners listeners) {
     this.node = node;
     this.metadata = metadata;
     this.network = node.config().network();
+    Clock clock = node.host().clock();
+    this.sources =
+        new IdentitySources(
+            node.host(),
+            NodeCredentials.of(network.nodes()),
+            ExternalNames.of(node.config(), metadata, clock));
+    this.webTokens =
+        new WebTokens(
+            new BearerTokens(clock, node.config().webIdentities().tokens(), sources), clock);
     Optional<TokenSecrets> secrets =
         TokenSecrets.of(node.config().settings().find(BrokerKeys.DELEGATION_TOKEN_SECRET_KEY));
     // The only random value that all nodes share and that reveals nothing about any password.
@@ -54,8 +76,24 @@ final class Authentication {
               metadata,
               secrets,
               saltSecret,
-              NodeCredentials.of(network.nodes())));
+              sources));
     }
+  }
+
+  WebTokens webTokens() {
+    return webTokens;
+  }
+
+  Optional<SingleSignOn> signOn(Tunnels tunnels) throws IOException {
+    Optional<SignOnSettings> settings = node.config().webIdentities().signOn();
+    return settings.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new WebSignOn(
+                node.host(),
+                node.id(),
+                new OpenIdProvider(node.host(), settings.get(), sources),
+                tunnels));
   }
 
   ListenerAuthenticator at(String listener) {
@@ -84,9 +122,12 @@ final class Authentication {
           BrokerKeys.SASL_MECHANISM_INTER_BROKER_PROTOCOL,
           BrokerKeys.SASL_MECHANISM_CONTROLLER_PROTOCOL);
     }
-    for (ListenerAuthenticator logins : byListener.values()) {
-      logins.start();
+    for (SaslSettings sasl : node.config().sasl()) {
+      if (sasl.kerberos().isPresent()) {
+        sasl.kerberos().get().service().check();
+      }
     }
+    sources.start();
   }
 
   void onImage(ImageDelta delta) {
@@ -94,8 +135,6 @@ final class Authentication {
   }
 
   void stop() throws InterruptedException {
-    for (ListenerAuthenticator logins : byListener.values()) {
-      logins.stop();
-    }
+    sources.stop();
   }
 }

@@ -225,10 +225,15 @@ public final class BrokerServer {
         parts, hooks, handler -> gate.apply(health.over(addresses.over(handler))));
     List<MetricSource> metrics = new ArrayList<>();
     parts.forEach(part -> metrics.addAll(part.metrics()));
-    WebPasswords passwords = new WebPasswords(host, metadata, connections::verifyPassword);
+    WebPasswords passwords =
+        new WebPasswords(host, metadata, connections.authentication()::verifyPassword);
     closings.push(web::end);
     web.pages()
-        .begin(metrics, security.pageAccess(passwords), this::obstacle, () -> backlog(controller));
+        .begin(
+            metrics,
+            security.pageAccess(passwords, connections.authentication().webTokens()),
+            this::obstacle,
+            () -> backlog(controller));
     if (broker.isPresent() && !web.endpoints().isEmpty()) {
       web.admitUsers(node, metadata, connections, security, passwords, hooks);
     }

@@ -135,8 +135,8 @@ final class ConnectionsPart implements Part {
         Objects.requireNonNull(clientApis));
   }
 
-  boolean verifyPassword(String user, String password) {
-    return authentication.verifyPassword(user, password);
+  Authentication authentication() {
+    return authentication;
   }
 
   /// Connections from other nodes do not count against the node-wide limit if clients have a

@@ -130,7 +130,11 @@ final class NodeWeb {
             anonymous.equals("all"),
             settings.get(BrokerKeys.HTTP_PASSWORDS_REQUIRE_TLS),
             security.webNames());
-    userPages.begin(new WebUsers(rules, passwords, tunnels), hooks.pages(), security.authorizer());
+    Authentication logins = connections.authentication();
+    userPages.begin(
+        new WebUsers(rules, passwords, logins.webTokens(), logins.signOn(tunnels), tunnels),
+        hooks.pages(),
+        security.authorizer());
   }
 
   /// The parts are about to close.

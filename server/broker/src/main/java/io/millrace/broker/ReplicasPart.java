@@ -169,7 +169,8 @@ final class ReplicasPart implements Part {
     placement.onImage(delta);
     checks.onImage(delta);
     metrics.onImage(delta);
-    if (!delta.before().accessRules().equals(delta.after().accessRules())) {
+    if (!delta.before().accessRules().equals(delta.after().accessRules())
+        || !delta.before().memberships().equals(delta.after().memberships())) {
       sessions.closeAll(); // each was authorized when it was created
     }
   }

@@ -10,6 +10,7 @@ import io.millrace.listeners.access.Authorizer;
 import io.millrace.listeners.login.NodeCredentials;
 import io.millrace.listeners.pages.PageAccess;
 import io.millrace.listeners.pages.WebPasswords;
+import io.millrace.listeners.pages.WebTokens;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.route.Route;
 import io.millrace.metadata.ImageDelta;
@@ -48,6 +49,7 @@ final class SecurityPart implements Part {
     if (node.config().node().isBroker()) {
       AccessRoutes access = controller.subjects().access();
       routes.addAll(access.atBroker());
+      routes.add(access.ofCaller(authorizer));
       routes.addAll(access.ofTokens(node.host(), authorizer, controller.link()));
     }
   }
@@ -67,11 +69,12 @@ final class SecurityPart implements Part {
   }
 
   /// Controls access to the metrics.
-  PageAccess pageAccess(WebPasswords passwords) {
+  PageAccess pageAccess(WebPasswords passwords, WebTokens tokens) {
     return new PageAccess(
         node.host(),
         authorizer,
         passwords,
+        tokens,
         NodeCredentials.of(node.config().network().nodes()),
         webNames,
         node.config().settings().get(BrokerKeys.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));

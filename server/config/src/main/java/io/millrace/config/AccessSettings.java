@@ -26,7 +26,8 @@ final class AccessSettings {
     for (String user : properties.config().get(BrokerKeys.SUPER_USERS).split(";", -1)) {
       if (!authorizer.isEmpty() && !user.isBlank() && !user.strip().matches("[^:]+:.+")) {
         throw properties.invalidValue(
-            BrokerKeys.SUPER_USERS, "must be users as User:admin;User:other");
+            BrokerKeys.SUPER_USERS,
+            "must be users as User:admin;User:other, or groups as Group:ops");
       }
     }
     Optional<String> administrator = properties.config().find(BrokerKeys.INITIAL_ADMINISTRATOR);

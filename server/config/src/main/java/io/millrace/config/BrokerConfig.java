@@ -1,5 +1,7 @@
 package io.millrace.config;
 
+import io.millrace.config.identity.ClaimMapping;
+import io.millrace.config.identity.SignOnSettings;
 import io.millrace.metadata.config.Config;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,7 @@ public record BrokerConfig(
     NodeConfig node = NodeConfig.of(properties, machine);
     NetworkConfig network = NetworkConfig.of(properties, node, machine);
     ListenerPrefixes.check(properties, node, network);
+    var _ = WebIdentities.of(properties.config(), network);
     return new BrokerConfig(
         node,
         network,
@@ -47,5 +50,32 @@ public record BrokerConfig(
         : Stream.of(network().nodes().brokers(), network().nodes().controllers())
             .flatMap(each -> each.sasl().stream())
             .toList();
+  }
+
+  public WebIdentities webIdentities() {
+    return WebIdentities.of(settings, network);
+  }
+
+  /// The SASL settings of this node's listeners.
+  public List<SaslSettings> sasl() {
+    return Stream.concat(network.listeners().stream(), network.controller().stream())
+        .flatMap(each -> each.security().sasl().stream())
+        .toList();
+  }
+
+  /// How tokens name their users, at all listeners and over HTTP.
+  public List<ClaimMapping> claimMappings() {
+    WebIdentities web = webIdentities();
+    Stream<OAuthSettings> tokens =
+        Stream.concat(
+            sasl().stream().flatMap(each -> each.tokens().stream()), web.tokens().stream());
+    return Stream.concat(
+            tokens.map(OAuthSettings::claims), web.signOn().map(SignOnSettings::claims).stream())
+        .toList();
+  }
+
+  /// Whether users can get groups from tokens.
+  public boolean hasGroupClaims() {
+    return claimMappings().stream().anyMatch(each -> each.groups().isPresent());
   }
 }

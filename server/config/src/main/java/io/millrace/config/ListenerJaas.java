@@ -1,10 +1,11 @@
 package io.millrace.config;
 
+import io.millrace.config.identity.StrimziOptions;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
+import io.millrace.security.kerberos.Gssapi;
 import io.millrace.security.sasl.JaasFile;
 import io.millrace.security.sasl.JaasLine;
-import io.millrace.security.sasl.OAuthBearerServer;
 import io.millrace.security.sasl.Scram;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ final class ListenerJaas {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerJaas.class);
 
   private static final String SECTION = "KafkaServer";
-  private static final String KERBEROS = "com.sun.security.auth.module.Krb5LoginModule";
+  private static final String KAFKA = "org.apache.kafka.common.security.";
 
   private final String listener;
   private final boolean hasScram;
@@ -34,16 +35,17 @@ final class ListenerJaas {
   /// In the order of the mechanisms' names, and for each in the order of precedence.
   private final List<Entry> entries = new ArrayList<>();
 
-  /// Kafka's login modules.
+  /// The login modules that Kafka uses.
   private enum Module {
-    PLAIN("plain.PlainLoginModule"),
-    SCRAM("scram.ScramLoginModule"),
-    OAUTHBEARER("oauthbearer.OAuthBearerLoginModule");
+    PLAIN(KAFKA + "plain.PlainLoginModule"),
+    SCRAM(KAFKA + "scram.ScramLoginModule"),
+    OAUTHBEARER(KAFKA + "oauthbearer.OAuthBearerLoginModule"),
+    GSSAPI(Gssapi.LOGIN_MODULE);
 
     private final String className;
 
-    Module(String name) {
-      this.className = "org.apache.kafka.common.security." + name;
+    Module(String className) {
+      this.className = className;
     }
 
     static Module of(String mechanism) {
@@ -66,7 +68,11 @@ final class ListenerJaas {
     }
 
     private boolean hasPasswords() {
-      return !mechanism.equals(OAuthBearerServer.MECHANISM);
+      return SaslSettings.hasPasswords(mechanism);
+    }
+
+    boolean isKerberos() {
+      return mechanism.equals(Gssapi.MECHANISM);
     }
   }
 
@@ -108,7 +114,7 @@ final class ListenerJaas {
     if (List.of(Module.values()).stream().noneMatch(module -> module.isOf(line))) {
       boolean isClass = line.className().endsWith("Module");
       throw new IllegalArgumentException(
-          "the login module %sis none of Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule"
+          "the login module %sis none of Kafka's PlainLoginModule, ScramLoginModule, OAuthBearerLoginModule and Krb5LoginModule"
               .formatted(isClass ? line.className() + " " : ""));
     }
   }
@@ -123,9 +129,7 @@ final class ListenerJaas {
     }
     String origin = "section " + section + " of the JAAS file";
     for (JaasLine line : file.section(section)) {
-      if (line.className().equals(KERBEROS)) {
-        continue; // only for GSSAPI, which no listener can have
-      }
+
       try {
         check(line);
       } catch (IllegalArgumentException e) {
@@ -160,17 +164,18 @@ final class ListenerJaas {
   }
 
   /// The entry that this node authenticates with to other nodes: that of `mechanism`, or else the
-  /// first that names a user.
+  /// first that names a user. Without such a user, it is the entry of Kerberos.
   Optional<Entry> own(Optional<String> mechanism) {
     return entries.stream()
         .filter(entry -> entry.hasPasswords() && entry.line().username().isPresent())
         .filter(entry -> mechanism.orElse(entry.mechanism()).equals(entry.mechanism()))
-        .findFirst();
+        .findFirst()
+        .or(() -> of(mechanism.orElse(Gssapi.MECHANISM)).filter(Entry::isKerberos));
   }
 
-  /// The entry of OAUTHBEARER.
-  Optional<Entry> ofTokens() {
-    return entries.stream().filter(entry -> !entry.hasPasswords()).findFirst();
+  /// The first entry of a mechanism.
+  Optional<Entry> of(String mechanism) {
+    return entries.stream().filter(entry -> entry.mechanism().equals(mechanism)).findFirst();
   }
 
   /// Logs the options that have no effect.
@@ -188,7 +193,7 @@ final class ListenerJaas {
 
   private static boolean hasEffect(Entry entry, String option) {
     if (!entry.hasPasswords()) {
-      return option.startsWith("ssl.");
+      return entry.isKerberos() || option.startsWith("ssl.") || StrimziOptions.hasEffect(option);
     }
     return option.startsWith(JaasLine.USER_PREFIX)
         ? entry.listsUsers()

@@ -104,9 +104,10 @@ final class ListenerPrefixes {
       return security.tls().isPresent();
     }
     List<String> mechanisms = security.sasl().map(SaslSettings::mechanisms).orElse(List.of());
+    SecurityScope scope = SecurityScope.of(split.setting()).orElseThrow();
     Optional<String> needed =
-        SecurityScope.of(split.setting()).orElseThrow() == SecurityScope.OAUTHBEARER
-            ? Optional.of(SecurityScope.OAUTHBEARER.name())
+        scope == SecurityScope.OAUTHBEARER || scope == SecurityScope.GSSAPI
+            ? Optional.of(scope.name())
             : split.mechanism();
     return needed.map(mechanisms::contains).orElse(!mechanisms.isEmpty());
   }

@@ -1,9 +1,11 @@
 package io.millrace.config;
 
+import io.millrace.config.identity.KerberosSettings;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.ConfigKey;
 import io.millrace.metadata.config.StoreKeys;
+import io.millrace.security.kerberos.Gssapi;
 import io.millrace.security.sasl.JaasLine;
 import io.millrace.security.sasl.OAuthBearerServer;
 import io.millrace.security.sasl.Scram;
@@ -24,7 +26,11 @@ final class SecurityParser {
   /// The supported mechanisms, in order of preference.
   private static final List<String> MECHANISMS =
       List.of(
-          Scram.SHA_512.mechanism(), Scram.SHA_256.mechanism(), PLAIN, OAuthBearerServer.MECHANISM);
+          Scram.SHA_512.mechanism(),
+          Scram.SHA_256.mechanism(),
+          PLAIN,
+          OAuthBearerServer.MECHANISM,
+          Gssapi.MECHANISM);
 
   private final ServerProperties properties;
 
@@ -176,6 +182,13 @@ final class SecurityParser {
       jaas.warnOfIdleOptions();
     }
     Optional<ListenerJaas.Entry> own = jaas.own(given(config, ownMechanism));
+    Config ofKerberos = properties.ofMechanism(listener, Gssapi.MECHANISM);
+    if (mechanisms.contains(Gssapi.MECHANISM) && jaas.of(Gssapi.MECHANISM).isEmpty()) {
+      throw properties.invalidValue(
+          BrokerKeys.LISTENERS,
+          "has %s, where clients would authenticate by GSSAPI, which needs a Krb5LoginModule in the JAAS configuration. For other mechanisms, set %s"
+              .formatted(listener, BrokerKeys.SASL_ENABLED_MECHANISMS));
+    }
     TreeMap<String, Duration> maxSessions = new TreeMap<>();
     for (String mechanism : mechanisms) {
       long ms =
@@ -185,17 +198,25 @@ final class SecurityParser {
     return new SaslSettings(
         mechanisms,
         jaas.users(),
-        own.flatMap(entry -> entry.line().credentials(entry.mechanism())),
+        own.flatMap(
+            entry ->
+                entry.isKerberos()
+                    ? Optional.of(KerberosSettings.login(ofKerberos, entry.line()))
+                    : entry.line().credentials(entry.mechanism())),
         own.map(ListenerJaas.Entry::line)
             .filter(line -> !line.isDelegationToken())
             .flatMap(JaasLine::username),
-        isServed && mechanisms.contains(OAuthBearerServer.MECHANISM)
-            ? Optional.of(
-                OAuthSettings.of(
-                    listener,
-                    properties.ofMechanism(listener, OAuthBearerServer.MECHANISM),
-                    jaas.ofTokens()))
-            : Optional.empty(),
+        new SaslSettings.Providers(
+            isServed && mechanisms.contains(OAuthBearerServer.MECHANISM)
+                ? Optional.of(
+                    OAuthSettings.of(
+                        listener,
+                        properties.ofMechanism(listener, OAuthBearerServer.MECHANISM),
+                        jaas.of(OAuthBearerServer.MECHANISM)))
+                : Optional.empty(),
+            jaas.of(Gssapi.MECHANISM)
+                .filter(_ -> isServed)
+                .map(entry -> KerberosSettings.of(ofKerberos, entry.line(), entry.origin()))),
         maxSessions,
         config.get(BrokerKeys.SASL_SERVER_MAX_RECEIVE_SIZE),
         config.get(BrokerKeys.CONNECTION_FAILED_AUTHENTICATION_DELAY_MS));

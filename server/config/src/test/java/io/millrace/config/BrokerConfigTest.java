@@ -243,7 +243,7 @@ final class BrokerConfigTest {
         "listeners=CONTROLLER://a:1 | has no address for clients",
         "listeners=PLAINTEXT://0.0.0.0:9092 | Set advertised.listeners",
         "listeners=SSL://a:1 | needs a key with a certificate: set ssl.keystore.location",
-        "listeners=SASL_PLAINTEXT://a:1 | by GSSAPI, which this version does not have: set sasl.enabled.mechanisms",
+        "listeners=SASL_PLAINTEXT://a:1 | by GSSAPI, which needs a Krb5LoginModule in the JAAS configuration. For other mechanisms, set sasl.enabled.mechanisms",
         "authorizer.class.name=a.B | is not a supported authorizer",
         "listeners=SOME://a:1 | of no known protocol",
         "listeners=OUTSIDE://a:1 | OUTSIDE:PLAINTEXT",

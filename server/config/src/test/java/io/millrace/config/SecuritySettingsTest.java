@@ -2,6 +2,7 @@ package io.millrace.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.config.identity.KerberosSettings;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.ConfigDefinition;
 import io.millrace.metadata.config.InvalidConfigException;
@@ -35,7 +36,7 @@ class SecuritySettingsTest {
 
   private static final Pattern HARMLESS =
       Pattern.compile(
-          "sasl\\.kerberos\\..*|sasl\\.login\\.(connect|read|refresh|retry)\\..*"
+          "sasl\\.kerberos\\.(kinit|min|ticket).*|sasl\\.login\\.(connect|read|refresh|retry)\\..*"
               + "|sasl\\.oauthbearer\\.(assertion\\..*|client\\..*|scope.*|token\\..*|jwt\\.retriever\\.class)"
               + "|delegation\\.token\\.expiry\\.check\\.interval\\.ms");
 
@@ -146,7 +147,30 @@ class SecuritySettingsTest {
     tokens("jwks.endpoint.retry.backoff.max.ms", "7", tokens -> tokens.keys().maxBackoff());
     tokens("jwks.endpoint.retry.backoff.ms", "7", tokens -> tokens.keys().backoff());
     tokens("jwks.endpoint.url", "file:/other", tokens -> tokens.keys().uri());
-    tokens("sub.claim.name", "other", OAuthSettings::userClaim);
+    tokens("sub.claim.name", "other", OAuthSettings::claims);
+    for (String setting :
+        List.of("user.prefix", "group.prefix", "groups.claim.name", "userinfo.endpoint.url")) {
+      tokens(setting, "https://other", OAuthSettings::claims);
+    }
+
+    kerberos("service.name", "other", sasl -> sasl.own().toString());
+    kerberos("user.prefix", "other", sasl -> sasl.kerberos().map(KerberosSettings::userPrefix));
+    kerberos(
+        "principal.to.local.rules",
+        "RULE:[1:$0]",
+        sasl -> sasl.kerberos().map(each -> each.service().rules().find("a@R", "R")));
+  }
+
+  private static void kerberos(String setting, String value, Function<SaslSettings, Object> field) {
+    add(
+        "sasl.kerberos." + setting,
+        value,
+        Map.of(
+            "sasl.enabled.mechanisms",
+            "GSSAPI",
+            "sasl.jaas.config",
+            "Krb5LoginModule required useKeyTab=true principal=\"kafka/a@R\";"),
+        (at, _) -> at.sasl().map(field));
   }
 
   private static void add(String setting, String value, Map<String, String> with, Reader reader) {

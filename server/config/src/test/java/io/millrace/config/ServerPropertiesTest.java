@@ -177,7 +177,7 @@ final class ServerPropertiesTest {
         "ssl.keymanager.algorithm=PKIX",
         "ssl.trustmanager.algorithm=SunX509",
         "ssl.keystore.filename=broker.jks",
-        "sasl.kerberos.service.name=kafka",
+        "sasl.kerberos.kinit.cmd=kinit",
         "sasl.login.read.timeout.ms=5000",
         "listener.name.a.oauthbearer.sasl.login.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler",
         "listener.name.a.oauthbearer.sasl.server.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler",

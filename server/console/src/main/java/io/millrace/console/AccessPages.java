@@ -2,6 +2,7 @@ package io.millrace.console;
 
 import io.millrace.client.Client;
 import io.millrace.client.admin.AccessRule;
+import io.millrace.client.admin.Caller;
 import io.millrace.ops.acl.AclDecision;
 import io.millrace.ops.acl.AclSyntax;
 import io.millrace.schema.text.JsonLine;
@@ -22,6 +23,27 @@ final class AccessPages {
     }
   }
 
+  static void memberships(Client client, Lines lines) throws IOException {
+    for (Map.Entry<String, List<String>> user : client.admin().users().groups().entrySet()) {
+      for (String group : user.getValue()) {
+        lines.add(new JsonLine().put("user", user.getKey()).put("group", group));
+      }
+    }
+  }
+
+  static void caller(Client client, Lines lines) throws IOException {
+    Caller caller = client.admin().users().whoAmI();
+    lines.add(
+        new JsonLine()
+            .put("user", caller.user())
+            .put("claimed", caller.claimedGroups().stream().map(JsonLine::quoted).toList())
+            .put("stored", caller.storedGroups().stream().map(JsonLine::quoted).toList())
+            .put("permissions", caller.permissions())
+            .put(
+                "isUnmatched",
+                caller.hasAuthorizer() && caller.superUser().isEmpty() && caller.acls() == 0));
+  }
+
   static void acls(Client client, Lines lines) throws IOException {
     for (AccessRule rule : client.admin().accessRules().list()) {
       lines.add(
@@ -36,7 +58,11 @@ final class AccessPages {
 
   /// Reports whether an operation is allowed, and which ACL decides.
   static void decide(Client client, Parameters given, Lines lines) throws IOException {
-    for (AclDecision decision : AclDecision.all(client, named(given))) {
+    for (AclDecision decision :
+        AclDecision.all(
+            client,
+            named(given),
+            List.of(given.text("groups", "").strip().split("\\s*,\\s*", -1)))) {
       lines.add(new JsonLine().put("text", decision.text()));
     }
   }

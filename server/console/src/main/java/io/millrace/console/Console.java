@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Serves the console: static files, and their data under `/api/`.
 ///
@@ -36,11 +37,19 @@ public final class Console implements Pages {
     this.clients = clients;
   }
 
+  /// The routes that act as a user, as `GET /api/topics`.
+  public static List<String> routes() {
+    return Stream.concat(Stream.of("GET /api/export"), Data.routes()).toList();
+  }
+
   @Override
   public HttpReply answer(HttpRequest request) throws IOException, InterruptedException {
     List<String> path = request.target().segments();
     if (path.size() != 2 || !path.getFirst().equals("api")) {
       return files.answer(request);
+    }
+    if (request.isReadOnly() && SignOnPages.has(path.getLast())) {
+      return new SignOnPages(users, sessions).answer(path.getLast(), request);
     }
     request.refuseCrossSite();
     if (!request.isReadOnly() && !request.headers().containsKey(GUARD)) {
@@ -60,6 +69,15 @@ public final class Console implements Pages {
       throws IOException, InterruptedException {
     if (!request.isReadOnly() && name.equals("sign-in")) {
       return signIn(request);
+    } else if (name.equals("sign-in")) {
+      return line(
+          new JsonLine()
+              .put(
+                  "sso",
+                  users
+                      .singleSignOn()
+                      .map(each -> each.console() + "api/" + SignOnPages.BEGIN)
+                      .orElse(null)));
     } else if (!request.isReadOnly() && name.equals("sign-out")) {
       return line(new JsonLine().put("done", true)).with("Set-Cookie", sessions.close(request));
     }

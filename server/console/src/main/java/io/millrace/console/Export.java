@@ -26,6 +26,7 @@ final class Export {
     try (UserClients.Lease lease = leases.get()) {
       // A mistake gets its own response, and not a broken download.
       var _ = new RecordSearch(lease, given);
+      var _ = lease.client().describe(given.text("topic"));
     } catch (ClientException | IllegalArgumentException e) {
       throw new HttpError(HttpReply.BAD_REQUEST, String.valueOf(e.getMessage()));
     }

@@ -4,23 +4,20 @@ import io.millrace.http.Authenticator;
 import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
 import io.millrace.http.HttpRequest;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// The users that have signed in at this node, by the secret in their cookie. A session ends after
-/// twelve hours, after two without a request, and when its user's password changes.
+/// twelve hours, after two without a request, when its user's password changes, and when its
+/// provider no longer vouches for it.
 final class Sessions {
   private static final Duration LIFETIME = Duration.ofHours(12);
   private static final Duration IDLE_LIMIT = Duration.ofHours(2);
@@ -30,7 +27,7 @@ final class Sessions {
 
   private static final int MAX_PER_USER = 50;
 
-  private final class Session implements Authenticator.Identity {
+  private final class Session {
     final Authenticator.Identity signedIn;
     final long begunNanos = nanos.getAsLong();
     volatile long usedNanos = begunNanos;
@@ -40,23 +37,45 @@ final class Sessions {
       this.signedIn = signedIn;
     }
 
-    @Override
-    public Optional<String> user() {
+    Optional<String> user() {
       return signedIn.user();
     }
 
-    @Override
-    public boolean isValid() {
+    boolean isValid() {
       long now = nanos.getAsLong();
       return !isEnded
           && now - begunNanos < LIFETIME.toNanos()
           && now - usedNanos < IDLE_LIMIT.toNanos()
           && signedIn.isValid();
     }
+  }
+
+  /// The user of a session, with the groups that it had when a request began.
+  private record Visit(Session session, Authenticator.Identity person)
+      implements Authenticator.Identity {
+    @Override
+    public Optional<String> user() {
+      return person.user();
+    }
+
+    @Override
+    public Set<String> groups() {
+      return person.groups();
+    }
+
+    @Override
+    public boolean isValid() {
+      return session.isValid();
+    }
+
+    @Override
+    public Visit current() {
+      return new Visit(session, person.current());
+    }
 
     @Override
     public Authenticator.Tunnel tunnel(String address) {
-      return signedIn.tunnel(address);
+      return person.tunnel(address);
     }
   }
 
@@ -70,16 +89,18 @@ final class Sessions {
   /// Returns the user of the request's cookie; empty if it has none. Throws [HttpError] if its
   /// session has ended, so that the visitor does not go on as somebody else without noticing.
   Optional<Authenticator.Identity> find(HttpRequest request) {
-    Optional<String> secret = secret(request);
+    Optional<String> secret = Cookie.SESSION.find(request);
     if (secret.isEmpty()) {
       return Optional.empty();
     }
     Session session = sessions.get(secret.get());
-    if (session == null || !session.isValid()) {
+    // The provider's reason for an end comes first.
+    Visit visit = session == null ? null : new Visit(session, session.signedIn.current());
+    if (visit == null || !visit.isValid()) {
       throw new HttpError(HttpReply.UNAUTHORIZED, "The session has ended. Sign in again.");
     }
-    session.usedNanos = nanos.getAsLong();
-    return Optional.of(session);
+    visit.session.usedNanos = nanos.getAsLong();
+    return Optional.of(visit);
   }
 
   /// Begins a session in place of the request's, and returns the `Set-Cookie` header.
@@ -88,11 +109,9 @@ final class Sessions {
     sessions.values().removeIf(session -> !session.isValid());
     makeRoom(session -> session.user().equals(user.user()), MAX_PER_USER);
     makeRoom(_ -> true, MAX_SESSIONS);
-    byte[] random = new byte[32];
-    new SecureRandom().nextBytes(random);
-    String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+    String secret = Cookie.newSecret();
     sessions.put(secret, new Session(user));
-    return cookie(request, secret);
+    return Cookie.SESSION.header(request, secret);
   }
 
   private void makeRoom(Predicate<Session> among, int limit) {
@@ -109,46 +128,19 @@ final class Sessions {
 
   /// Ends the request's session, and returns the `Set-Cookie` header that removes its cookie.
   String close(HttpRequest request) {
-    secret(request).map(sessions::remove).ifPresent(session -> session.isEnded = true);
-    return cookie(request, "") + "; Max-Age=0";
+    Cookie.SESSION.find(request).map(sessions::remove).ifPresent(session -> session.isEnded = true);
+    return Cookie.SESSION.header(request, "") + "; Max-Age=0";
   }
 
   /// Makes an error remove the cookie of a session that has ended.
   HttpError end(HttpRequest request, HttpError error) {
     boolean hasEnded =
-        secret(request)
+        Cookie.SESSION
+            .find(request)
             .filter(
                 secret ->
                     !Optional.ofNullable(sessions.get(secret)).map(Session::isValid).orElse(false))
             .isPresent();
     return hasEnded ? error.with("Set-Cookie", close(request)) : error;
-  }
-
-  /// The cookie names no path. A browser then uses the directory of the request, `api`, wherever a
-  /// proxy has put that.
-  private static String cookie(HttpRequest request, String secret) {
-    boolean isEncrypted =
-        request.sender().entrance().isEncrypted()
-            || request.header("x-forwarded-proto").equals("https");
-    return name(request)
-        + "="
-        + secret
-        + "; HttpOnly; SameSite=Strict"
-        + (isEncrypted ? "; Secure" : "");
-  }
-
-  /// Browsers share cookies among the ports of a host, where several nodes may run.
-  private static String name(HttpRequest request) {
-    Matcher port = Pattern.compile(":(\\d{1,5})$").matcher(request.header("host"));
-    return "millrace-session" + (port.find() ? "-" + port.group(1) : "");
-  }
-
-  private static Optional<String> secret(HttpRequest request) {
-    String prefix = name(request) + "=";
-    return Stream.of(request.header("cookie").split(";", -1))
-        .map(String::strip)
-        .filter(each -> each.startsWith(prefix))
-        .map(each -> each.substring(prefix.length()))
-        .findFirst();
   }
 }

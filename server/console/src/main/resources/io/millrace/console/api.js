@@ -38,7 +38,7 @@ export async function* lines(path, parameters = {}, body = undefined, signal = v
   if (!response.ok) {
     const failure = new HttpError(response.status, await response.text());
     if (response.status === 401 && path !== 'sign-in') {
-      dispatchEvent(new Event('unauthenticated'));
+      dispatchEvent(new CustomEvent('unauthenticated', { detail: failure.message }));
       throw new DOMException(failure.message, 'AbortError');
     }
     throw failure;

@@ -10,9 +10,10 @@ import { showNodes } from './nodes.js';
 import { showOverview } from './overview.js';
 import { showQuotas } from './quotas.js';
 import { showSchema, showSchemas } from './schemas.js';
-import { showSession, showSignIn } from './session.js';
+import { returnFromProvider, showSession, showSignIn } from './session.js';
 import { showTopic } from './topic.js';
 import { showTopics } from './topics.js';
+import { showWhoAmI } from './whoami.js';
 
 function show() {
   cancelRequests();
@@ -54,6 +55,7 @@ async function render(page, name, tab) {
     case 'mirrors': return showMirrors();
     case 'node': return showNode(subject);
     case 'access': return showAccess();
+    case 'whoami': return showWhoAmI();
     case 'quotas': return showQuotas();
     default: return showOverview();
   }
@@ -77,10 +79,11 @@ addEventListener('hashchange', () => {
   main.focus({ preventScroll: true });
   scrollTo(0, 0);
 });
-addEventListener('unauthenticated', () => showSignIn(start));
+addEventListener('unauthenticated', (event) => showSignIn(start, event.detail));
 // The fragment names the page, so the skip link must not change it.
 document.querySelector('.skip').addEventListener('click', (event) => {
   event.preventDefault();
   main.focus();
 });
+returnFromProvider();
 start();

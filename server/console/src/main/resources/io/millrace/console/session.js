@@ -1,11 +1,22 @@
 // Signing in and out.
-import { cancelRequests, change, lines } from './api.js';
+import { all, cancelRequests, change, lines } from './api.js';
 import { button, element, field, form, main, say, showCommand } from './dom.js';
 
 const session = document.getElementById('session');
+const unmatched = document.getElementById('unmatched');
+const PAGE_KEY = 'page before sign-on';
+
+/** A provider drops the fragment, which names the page. */
+export function returnFromProvider() {
+  if (!location.hash && sessionStorage.getItem(PAGE_KEY)) {
+    history.replaceState(null, '', sessionStorage.getItem(PAGE_KEY));
+  }
+  sessionStorage.removeItem(PAGE_KEY);
+}
 
 /** An anonymous user may sign in too, to get the permissions of a user. */
 function offerSignIn(restart) {
+  unmatched.hidden = true;
   session.replaceChildren(button('Sign in', () => showSignIn(restart), { 'aria-label': 'Sign in as a user' }));
 }
 
@@ -14,7 +25,7 @@ export async function showSession(restart) {
   offerSignIn(restart);
   for await (const { user, isSignedIn } of lines('session', {}, undefined, new AbortController().signal)) {
     if (user) {
-      session.replaceChildren(user);
+      session.replaceChildren(element('a', { href: '#/whoami' }, user));
     }
     // The session holds for the console alone: /metrics would ask for the password again.
     document.getElementById('metrics').hidden = isSignedIn;
@@ -23,12 +34,15 @@ export async function showSession(restart) {
         await change('sign-out');
         restart();
       }));
+      for await (const me of lines('whoami', {}, undefined, new AbortController().signal)) {
+        unmatched.hidden = !me.isUnmatched;
+      }
     }
   }
 }
 
 /** Replaces the page with the sign-in form, and calls `restart` after a sign-in. */
-export function showSignIn(restart) {
+export async function showSignIn(restart, reason = '') {
   offerSignIn(restart);
   if (main.querySelector('.sign-in')) {
     return;
@@ -38,7 +52,7 @@ export function showSignIn(restart) {
   say('');
   const [userLabel, user] = field('User', { required: true, autocomplete: 'username', autocapitalize: 'none' });
   const [passwordLabel, password] = field('Password', { type: 'password', required: true, autocomplete: 'current-password' });
-  const refusal = element('p', { class: 'alarm', role: 'alert' });
+  const refusal = element('p', { class: 'alarm', role: 'alert' }, reason.startsWith('The session has ended') ? reason : '');
   main.ariaBusy = null;
   main.replaceChildren(element('div', { class: 'card sign-in' }, element('h1', {}, 'Sign in'),
     element('p', { class: 'quiet' }, 'Sign in as a user of the cluster. Its ACLs decide what you can see and do.'),
@@ -54,4 +68,11 @@ export function showSignIn(restart) {
       }
     }, userLabel, passwordLabel, element('button', {}, 'Sign in')), refusal));
   user.focus();
+  const [{ sso }] = await all('sign-in').catch(() => [{}]);
+  if (sso) {
+    user.form.before(button('Sign in with your company account', () => {
+      sessionStorage.setItem(PAGE_KEY, location.hash);
+      location.assign(sso);
+    }, { class: 'provider' }), element('p', { class: 'quiet' }, 'Or with a password:'));
+  }
 }

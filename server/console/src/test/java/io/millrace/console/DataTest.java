@@ -19,6 +19,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -36,6 +37,11 @@ final class DataTest {
         @Override
         public Optional<String> user() {
           return Optional.empty();
+        }
+
+        @Override
+        public Set<String> groups() {
+          return Set.of();
         }
 
         @Override

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,11 @@ final class SessionsTest {
       @Override
       public Optional<String> user() {
         return Optional.of(name);
+      }
+
+      @Override
+      public Set<String> groups() {
+        return Set.of();
       }
 
       @Override

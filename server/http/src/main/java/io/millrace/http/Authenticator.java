@@ -2,6 +2,7 @@ package io.millrace.http;
 
 import io.millrace.host.Net;
 import java.util.Optional;
+import java.util.Set;
 
 /// Finds out as which user of the cluster an HTTP request acts. Both methods throw [HttpError] if
 /// it may not act at all.
@@ -13,13 +14,27 @@ public interface Authenticator {
   /// Returns the user with this name and password.
   Identity signIn(HttpRequest request, String user, String password) throws InterruptedException;
 
+  /// Empty if no provider is configured.
+  default Optional<SingleSignOn> singleSignOn() {
+    return Optional.empty();
+  }
+
   /// An authenticated user. Equal identities have the same permissions.
   interface Identity {
     /// The user's name; empty for the anonymous user.
     Optional<String> user();
 
-    /// Whether the user still has the password that it has authenticated with.
+    /// The groups from its token. The same user may have others in another request.
+    Set<String> groups();
+
+    /// Whether the password or the token that the user has authenticated with still holds.
     boolean isValid();
+
+    /// Returns the user as its provider describes it now, which may take a request. Throws
+    /// [HttpError] if the provider no longer vouches for it.
+    default Identity current() {
+      return this;
+    }
 
     /// Returns a way into the cluster for a client that acts as this user.
     ///

@@ -70,7 +70,8 @@ public record WebCall(Host host, URI uri, TlsSettings tls) {
     return body(send("POST", headers, body));
   }
 
-  private Http.Response send(String method, Map<String, String> headers, byte[] body)
+  /// Returns a response of any status. It follows no redirect, so the headers may have secrets.
+  public Http.Response send(String method, Map<String, String> headers, byte[] body)
       throws IOException {
     Optional<Http.Security> security =
         uri.getScheme().equals("https")

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.record.AccessControlEntryRecord;
 import io.millrace.protocol.Uuid;
 import java.util.Optional;
@@ -8,7 +9,7 @@ import java.util.Optional;
 ///
 /// @param resourceType the kind of resource: topic, group, cluster and so on
 /// @param patternType whether `resourceName` is a literal name or a prefix
-/// @param principal the principal, such as `User:alice`; `User:*` matches all
+/// @param principal the principal, such as `User:alice` or `Group:ops`; `User:*` matches all
 /// @param host the address or subnet that it applies to; `*` matches all
 /// @param permission whether it allows or denies
 public record Acl(
@@ -31,10 +32,15 @@ public record Acl(
         record.permissionType());
   }
 
+  public boolean isForGroup() {
+    return principal.startsWith(Memberships.PREFIX);
+  }
+
   /// Returns why no client can ever match this ACL; empty if one can.
   public Optional<String> obstacle() {
-    if (!principal.matches("(?s)User:.+")) {
-      return Optional.of("'" + principal + "' must be a principal such as User:alice");
+    if (!principal.matches("(?s)(User|Group):.+") || principal.equals("Group:*")) {
+      return Optional.of(
+          "'" + principal + "' must be a principal such as User:alice, Group:ops or User:*");
     }
     return host.equals("*") || HostPattern.parse(host).isPresent()
         ? Optional.empty()

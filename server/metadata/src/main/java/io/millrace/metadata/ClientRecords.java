@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.record.AccessControlEntryRecord;
 import io.millrace.metadata.record.ClientQuotaRecord;
 import io.millrace.metadata.record.DelegationTokenRecord;
@@ -25,6 +26,9 @@ public final class ClientRecords {
   /// @param self the node that is about to write them
   public static Optional<Integer> unsupportingNode(
       List<MetadataRecord> records, ClusterImage image, int self) {
+    if (records.stream().anyMatch(Memberships::isAbout)) {
+      return image.nodes().firstWithout(Memberships.FEATURE, self);
+    }
     return records.stream().anyMatch(ClientRecords::isClientRecord)
         ? image.nodes().firstWithout(FEATURE, self)
         : Optional.empty();

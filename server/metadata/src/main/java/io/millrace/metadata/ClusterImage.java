@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.BrokerMode;
@@ -105,6 +106,10 @@ public record ClusterImage(
 
   public Acls accessRules() {
     return clients.accessRules();
+  }
+
+  public Memberships memberships() {
+    return clients.memberships();
   }
 
   public Mirrors mirrors() {

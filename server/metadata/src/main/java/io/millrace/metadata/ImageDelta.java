@@ -14,6 +14,7 @@ import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.metadata.record.EndTransactionRecord;
 import io.millrace.metadata.record.FeatureLevelRecord;
 import io.millrace.metadata.record.FenceBrokerRecord;
+import io.millrace.metadata.record.MembershipRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.MirrorProgressRecord;
 import io.millrace.metadata.record.MirrorRecord;
@@ -170,6 +171,7 @@ public record ImageDelta(
         case RemoveDelegationTokenRecord token -> clients = clients.apply(token);
         case AccessControlEntryRecord rule -> clients = clients.apply(rule);
         case RemoveAccessControlEntryRecord rule -> clients = clients.apply(rule);
+        case MembershipRecord membership -> clients = clients.apply(membership);
         case ClientQuotaRecord quota -> clients = clients.apply(quota);
         case ArchiveRecord state -> archive = archive.apply(state);
         case ArchiveWriterRecord writer -> archive = archive.apply(writer);

@@ -55,7 +55,8 @@ public final class RestApi implements Pages {
     return request -> (roots.contains(request.target().head()) ? this : others).answer(request);
   }
 
-  static List<String> routes() {
+  /// The routes, as `GET /topics`.
+  public static List<String> routes() {
     return ROUTES.names();
   }
 

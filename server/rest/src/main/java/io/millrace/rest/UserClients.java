@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
@@ -31,8 +32,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The clients through which HTTP requests reach the cluster: a pair for each user and address,
-/// closed when they have been idle for a while.
+/// The clients through which HTTP requests reach the cluster: a pair for each user, set of groups
+/// and address, closed when they have been idle for a while.
 public final class UserClients {
   private static final Duration IDLE_LIMIT = Duration.ofMinutes(2);
 
@@ -46,7 +47,7 @@ public final class UserClients {
     Client connect(Authenticator.Identity user, String address, long bufferBytes);
   }
 
-  private record Key(Optional<String> user, String address) {}
+  private record Key(Optional<String> user, Set<String> groups, String address) {}
 
   private final Connector connector;
   private final Function<Client, Registry> registries;
@@ -190,10 +191,16 @@ public final class UserClients {
       share.release();
     }
 
-    /// Ends a long response of a user that was deleted, or whose password has changed.
+    /// Ends a long response whose user has lost its password, token or session, or has other groups
+    /// now.
     public void checkUser() throws IOException {
-      if (!user.isValid()) {
-        throw new IOException("the user's password has changed");
+      try {
+        if (!user.isValid() || !user.current().groups().equals(user.groups())) {
+          throw new IOException(
+              "the user's password has changed, or its token, session or groups have ended");
+        }
+      } catch (HttpError e) {
+        throw new IOException(e.getMessage(), e);
       }
     }
 
@@ -216,7 +223,7 @@ public final class UserClients {
 
   /// Throws [HttpError] if too many users have requests in progress.
   public Lease lease(Authenticator.Identity user, String address) {
-    Key key = new Key(user.user(), address);
+    Key key = new Key(user.user(), user.groups(), address);
     lock.lock();
     try {
       Entry entry = entries.get(key);

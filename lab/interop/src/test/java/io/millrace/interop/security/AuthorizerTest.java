@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.bench.peer.Repository;
 import io.millrace.listeners.access.AclIndex;
 import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.Requester;
 import io.millrace.listeners.access.ResourceType;
 import io.millrace.metadata.Acl;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -81,7 +83,8 @@ final class AuthorizerTest {
             "ask %s %s %d %d %s".formatted(user, host, operation.id(), type.id(), name);
         lines.add(question);
         questions.add(rules + " open=" + isOpen + ": " + question);
-        AclIndex.Found found = index.find(user, host, operation, type, name);
+        AclIndex.Found found =
+            index.find(new Requester(user, Set.of(), Set.of(), host), operation, type, name);
         ours.add(String.valueOf(found.isAllowed() || (isOpen && !found.hasAcls())));
       }
     }

@@ -3,6 +3,7 @@ package io.millrace.interop.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jose4j.json.JsonUtil;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.RsaJsonWebKey;
@@ -23,6 +25,7 @@ import org.jose4j.lang.JoseException;
 public final class TestIssuer implements AutoCloseable {
   private final RsaJsonWebKey key;
   private final HttpServer server;
+  private final Map<String, HttpHandler> pages = new ConcurrentHashMap<>();
 
   public TestIssuer() throws IOException, JoseException {
     key = RsaJwkGenerator.generateJwk(2048);
@@ -31,7 +34,34 @@ public final class TestIssuer implements AutoCloseable {
     server.createContext(
         "/keys", exchange -> respond(exchange, 200, new JsonWebKeySet(key).toJson()));
     server.createContext("/token", this::issue);
+    server.createContext(
+        "/",
+        exchange ->
+            pages
+                .getOrDefault(
+                    exchange.getRequestURI().getPath(), other -> respond(other, 404, "{}"))
+                .handle(exchange));
     server.start();
+    answer(
+        "/.well-known/openid-configuration",
+        200,
+        Map.of(
+            "issuer",
+            url(),
+            "jwks_uri",
+            url() + "/keys",
+            "authorization_endpoint",
+            url() + "/sign-in",
+            "token_endpoint",
+            url() + "/grant",
+            "userinfo_endpoint",
+            url() + "/userinfo"));
+  }
+
+  /// Sets the response at a path, such as `/grant` for the codes and refresh tokens of OpenID
+  /// Connect.
+  void answer(String path, int status, Map<String, ?> json) {
+    pages.put(path, exchange -> respond(exchange, status, JsonUtil.toJson(json)));
   }
 
   public String url() {

@@ -231,6 +231,9 @@ final class AdministrationWithKafkaTest {
             "remove m")) {
       assertThat(refusal("mirror " + command)).contains("has no mirrors");
     }
+    for (String command : List.of("whoami", "user join bob ops", "user leave bob ops")) {
+      assertThat(refusal(command)).contains("UNSUPPORTED_VERSION");
+    }
     assertThat(refusal("backup status")).contains("has no object store");
     assertThat(refusal("backup verify")).contains("has no backup");
     assertThat(refusal("backup skip-lost")).contains("cannot skip lost records");
@@ -344,6 +347,7 @@ final class AdministrationWithKafkaTest {
   void commandsForUsersAclsAndSettings() throws InterruptedException {
     run("user add bob", "secret");
     await(() -> run("user list").matches("(?s).*bob +SCRAM-SHA-\\d+, SCRAM-SHA-\\d+.*"));
+    assertThat(run("user groups")).doesNotContain("bob");
     run("acl add bob read topic:logs-*");
     await(() -> run("acl list bob").contains("logs-"));
     assertThat(run("acl check bob read topic:logs-eu")).contains("bob");

@@ -2,7 +2,6 @@ package io.millrace.interop.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
 import io.millrace.client.Client;
 import io.millrace.interop.BrokerProcessExtension;
@@ -19,7 +18,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +29,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,41 +40,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("interop")
 final class ConsoleTest {
   private static final int PORT = FreePorts.next();
-  private static final Path INTEROP = Repository.find().root().resolve("lab/interop");
-  private static final Path SCRIPTS = INTEROP.resolve("target/console");
 
   @RegisterExtension
   static final BrokerProcessExtension BROKER =
       BrokerProcessExtension.with("http.listeners", "http://127.0.0.1:" + PORT);
-
-  @BeforeAll
-  static void installScripts() throws Exception {
-    Files.createDirectories(SCRIPTS);
-    for (String file :
-        List.of(
-            "package.json",
-            "package-lock.json",
-            "browser.js",
-            "use.js",
-            "sign-in.js",
-            "cluster.js")) {
-      Files.copy(
-          INTEROP.resolve("console").resolve(file),
-          SCRIPTS.resolve(file),
-          StandardCopyOption.REPLACE_EXISTING);
-    }
-    Tool.run(
-            List.of(
-                "npm",
-                "ci",
-                "--prefix",
-                SCRIPTS.toString(),
-                "--prefer-offline",
-                "--ignore-scripts",
-                "--no-audit",
-                "--no-fund"))
-        .orFail();
-  }
 
   @Test
   void peopleDoTheirWorkInTheBrowser() throws Exception {
@@ -97,7 +63,7 @@ final class ConsoleTest {
           .get();
     }
     rejectAMail();
-    play("use.js", "http://127.0.0.1:" + PORT);
+    Browser.play("use.js", "http://127.0.0.1:" + PORT);
   }
 
   @Test
@@ -117,7 +83,7 @@ final class ConsoleTest {
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "initial.administrator", "admin:secret"))) {
       node.start();
-      play("sign-in.js", address);
+      Browser.play("sign-in.js", address);
     }
   }
 
@@ -140,15 +106,9 @@ final class ConsoleTest {
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
         admin.createTopics(List.of(new NewTopic("single", Map.of(0, List.of(2))))).all().get();
       }
-      play("cluster.js", consoles.getFirst(), Long.toString(cluster.node(3).handle().pid()));
+      Browser.play(
+          "cluster.js", consoles.getFirst(), Long.toString(cluster.node(3).handle().pid()));
     }
-  }
-
-  /// Runs a script of `lab/interop/console`, which does what a user would.
-  private static void play(String script, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("node", SCRIPTS.resolve(script).toString()));
-    command.addAll(List.of(arguments));
-    Tool.run(command).orFail();
   }
 
   /// Leaves the share group `mailing` with one dead letter.

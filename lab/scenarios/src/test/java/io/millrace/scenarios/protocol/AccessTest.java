@@ -180,6 +180,7 @@ final class AccessTest {
               // These have nothing to hide, or return an empty list to unauthorized clients.
               case API_VERSIONS,
                   DESCRIBE_CLUSTER,
+                  DESCRIBE_CALLER,
                   SASL_HANDSHAKE,
                   SASL_AUTHENTICATE,
                   LIST_GROUPS,

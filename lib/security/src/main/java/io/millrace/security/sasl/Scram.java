@@ -46,7 +46,7 @@ public enum Scram {
     return Stream.of(values()).filter(scram -> scram.mechanism().equals(name)).findFirst();
   }
 
-  byte[] hash(byte[] bytes) {
+  public byte[] hash(byte[] bytes) {
     try {
       return MessageDigest.getInstance(hash).digest(bytes);
     } catch (GeneralSecurityException e) {
@@ -54,7 +54,7 @@ public enum Scram {
     }
   }
 
-  byte[] hmac(byte[] key, byte[] bytes) {
+  public byte[] hmac(byte[] key, byte[] bytes) {
     return mac(key).doFinal(bytes);
   }
 

@@ -7,6 +7,7 @@ import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.SchemaSettings;
 import io.millrace.metadata.Trash;
 import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.mirror.Mirrors;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,6 +91,7 @@ public final class SupportedFeatures {
     ranges.put(ClientRecords.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(SchemaSettings.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Mirrors.FEATURE, new FeatureRange((short) 1, (short) 1));
+    ranges.put(Memberships.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Trash.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Archive.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Archive.TICKETS_FEATURE, new FeatureRange((short) 1, (short) 1));

@@ -6,6 +6,7 @@ import io.millrace.protocol.message.AllocateProducerIdsResponse;
 import io.millrace.protocol.message.AlterBalanceResponse;
 import io.millrace.protocol.message.AlterClientQuotasResponse;
 import io.millrace.protocol.message.AlterConfigsResponse;
+import io.millrace.protocol.message.AlterMembershipsResponse;
 import io.millrace.protocol.message.AlterPartitionReassignmentsResponse;
 import io.millrace.protocol.message.AlterPartitionResponse;
 import io.millrace.protocol.message.AlterTrashResponse;
@@ -55,6 +56,7 @@ public final class ControllerResponses {
       case AlterUserScramCredentialsResponse users ->
           any(users.results(), each -> each.errorCode());
       case AlterClientQuotasResponse quotas -> any(quotas.entries(), each -> each.errorCode());
+      case AlterMembershipsResponse one -> is(one.errorCode());
       case WriteDelegationTokenResponse one -> is(one.errorCode());
       case ElectLeadersResponse elections ->
           is(elections.errorCode())

@@ -2,10 +2,12 @@ package io.millrace.listeners.access;
 
 import io.millrace.metadata.Acl;
 import io.millrace.metadata.HostPattern;
+import io.millrace.metadata.identity.Memberships;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,18 +19,33 @@ import org.jspecify.annotations.Nullable;
 /// Decides like Kafka's `StandardAuthorizer`: DENY takes precedence over ALLOW.
 public final class AclIndex {
   private static final String EVERYTHING = "*";
-  private static final String EVERYBODY = "User:*";
+  static final String EVERYBODY = "User:*";
   private static final String EVERYWHERE = "*";
   private static final byte DENY = 2;
   private static final byte LITERAL = 3;
 
   private final Map<ResourceType, OfType> byType = new EnumMap<>(ResourceType.class);
 
-  /// The ACLs of one resource type, by literal name or prefix, and then by principal.
+  /// The ACLs of one resource type, by literal name or prefix.
   private static final class OfType {
-    final Map<String, Map<String, List<Entry>>> literal = new HashMap<>();
-    final Map<String, Map<String, List<Entry>>> prefixed = new HashMap<>();
+    final Map<String, OfResource> literal = new HashMap<>();
+    final Map<String, OfResource> prefixed = new HashMap<>();
     final Set<Integer> prefixLengths = new TreeSet<>();
+  }
+
+  /// The ACLs of one name or prefix. Users are keyed by principal, and groups by name.
+  private static final class OfResource {
+    final Map<String, List<Entry>> users = new HashMap<>();
+    final Map<String, List<Entry>> deniedGroups = new LinkedHashMap<>();
+    final Map<String, List<Entry>> allowedGroups = new LinkedHashMap<>();
+
+    void add(Acl rule) {
+      Map<String, List<Entry>> groups = rule.permission() == DENY ? deniedGroups : allowedGroups;
+      String key = rule.principal().substring(rule.isForGroup() ? Memberships.PREFIX.length() : 0);
+      (rule.isForGroup() ? groups : users)
+          .computeIfAbsent(key, _ -> new ArrayList<>())
+          .add(new Entry(rule, HostPattern.parse(rule.host())));
+    }
   }
 
   /// An ACL with its host parsed, unless the host is `*` or not an address.
@@ -56,20 +73,18 @@ public final class AclIndex {
         ofType.prefixLengths.add(rule.resourceName().length());
       }
       (isLiteral ? ofType.literal : ofType.prefixed)
-          .computeIfAbsent(rule.resourceName(), _ -> new HashMap<>())
-          .computeIfAbsent(rule.principal(), _ -> new ArrayList<>())
-          .add(new Entry(rule, HostPattern.parse(rule.host())));
+          .computeIfAbsent(rule.resourceName(), _ -> new OfResource())
+          .add(rule);
     }
   }
 
   /// Finds the ACL that allows or denies an operation.
-  public Found find(
-      String principal, String host, Operation operation, ResourceType type, String name) {
+  public Found find(Requester requester, Operation operation, ResourceType type, String name) {
     @Nullable OfType ofType = byType.get(type);
     if (ofType == null) {
       return new Found(Optional.empty(), false);
     }
-    Search search = new Search(principal, host, operation);
+    Search search = new Search(requester, operation);
     search.look(ofType.literal.get(name));
     if (!name.equals(EVERYTHING)) {
       search.look(ofType.literal.get(EVERYTHING));
@@ -85,21 +100,20 @@ public final class AclIndex {
 
   /// Whether a principal is allowed an operation on at least one resource of a type, whatever its
   /// name.
-  boolean isAllowedSomewhere(
-      String principal, String host, Operation operation, ResourceType type) {
+  boolean isAllowedSomewhere(Requester requester, Operation operation, ResourceType type) {
     @Nullable OfType ofType = byType.get(type);
     if (ofType == null) {
       return false;
     }
     return ofType.literal.keySet().stream()
-            .anyMatch(name -> find(principal, host, operation, type, name).isAllowed())
+            .anyMatch(name -> find(requester, operation, type, name).isAllowed())
         || ofType.prefixed.keySet().stream()
-            .anyMatch(name -> find(principal, host, operation, type, name).isAllowed());
+            .anyMatch(name -> find(requester, operation, type, name).isAllowed());
   }
 
   /// Scans ACLs until one denies.
   private static final class Search {
-    private final String principal;
+    private final Requester requester;
     private final String host;
     private final Operation operation;
     private final Set<Operation> included;
@@ -111,20 +125,41 @@ public final class AclIndex {
     private @Nullable Acl allowing;
     private @Nullable Acl denying;
 
-    Search(String principal, String host, Operation operation) {
-      this.principal = principal;
-      this.host = host;
+    Search(Requester requester, Operation operation) {
+      this.requester = requester;
+      this.host = requester.host();
       this.operation = operation;
       this.included = operation.includedIn();
     }
 
-    void look(@Nullable Map<String, List<Entry>> rules) {
+    void look(@Nullable OfResource rules) {
       if (rules == null || denying != null) {
         return;
       }
       hasRules = true;
-      look(rules.get(principal));
-      look(rules.get(EVERYBODY));
+      look(rules.users.get(requester.user()));
+      look(rules.users.get(EVERYBODY));
+      look(rules.deniedGroups, requester.claimed(), true);
+      look(rules.deniedGroups, requester.stored(), true);
+      look(rules.allowedGroups, requester.claimed(), false);
+      look(rules.allowedGroups, requester.stored(), false);
+    }
+
+    /// Walks the smaller of the two sets of groups, so that a user's many groups cost nothing where
+    /// few have ACLs.
+    private void look(Map<String, List<Entry>> rules, Set<String> groups, boolean areDenies) {
+      if (rules.isEmpty() || groups.isEmpty()) {
+        return;
+      }
+      boolean walksRules = rules.size() < groups.size();
+      for (String group : walksRules ? rules.keySet() : groups) {
+        if (denying != null || (allowing != null && !areDenies)) {
+          return;
+        }
+        if (!walksRules || groups.contains(group)) {
+          look(rules.get(group));
+        }
+      }
     }
 
     private void look(@Nullable List<Entry> rules) {

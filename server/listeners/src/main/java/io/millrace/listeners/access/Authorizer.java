@@ -4,15 +4,15 @@ import io.millrace.host.Clock;
 import io.millrace.listeners.login.Principal;
 import io.millrace.listeners.request.Caller;
 import io.millrace.listeners.request.Notices;
+import io.millrace.metadata.Acl;
 import io.millrace.metadata.Acls;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
-import java.util.HashSet;
+import io.millrace.metadata.identity.Memberships;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +24,7 @@ public final class Authorizer {
   private static final int MAX_WARNINGS = 20;
 
   private final CommittedMetadata metadata;
-  private final Set<String> superUsers;
+  private final SuperUsers superUsers;
   private final boolean isOpenWithoutRules;
   private final Notices refusals;
   private final Consumer<Denial> audit;
@@ -41,7 +41,7 @@ public final class Authorizer {
 
   private Authorizer(
       CommittedMetadata metadata,
-      Set<String> superUsers,
+      SuperUsers superUsers,
       boolean isOpenWithoutRules,
       Consumer<Denial> audit,
       Clock clock) {
@@ -62,10 +62,7 @@ public final class Authorizer {
     if (!isConfigured(settings)) {
       return Optional.empty();
     }
-    Set<String> superUsers = new HashSet<>();
-    for (String user : settings.get(BrokerKeys.SUPER_USERS).split(";", -1)) {
-      superUsers.add(user.strip());
-    }
+    SuperUsers superUsers = new SuperUsers(settings.get(BrokerKeys.SUPER_USERS));
 
     return Optional.of(
         new Authorizer(
@@ -91,12 +88,43 @@ public final class Authorizer {
     return new Permissions(this, principal, host);
   }
 
+  /// Returns the principal by which a user has all permissions.
+  public Optional<String> superUser(Principal principal) {
+    return principal.hasNodeRights()
+        ? Optional.of(principal.toString())
+        : superUsers.find(requester(principal, ""));
+  }
+
+  /// Counts the ACLs for a user, its groups, or all users.
+  public int countAcls(Principal principal) {
+    Requester requester = requester(principal, "");
+    return (int)
+        metadata.committed().accessRules().byId().values().stream()
+            .filter(
+                acl -> requester.is(acl.principal()) || acl.principal().equals(AclIndex.EVERYBODY))
+            .count();
+  }
+
+  private Requester requester(Principal principal, String host) {
+    return new Requester(
+        principal.toString(),
+        principal.groups(),
+        metadata.committed().memberships().of(principal.name()),
+        host);
+  }
+
+  /// The group whose ACL has decided, as `Group:ops`.
+  private static Optional<String> decidingGroup(AclIndex.Found found) {
+    return found.deciding().filter(Acl::isForGroup).map(Acl::principal);
+  }
+
   boolean allows(
       Principal principal, String host, Operation operation, ResourceType type, String name) {
-    if (principal.hasNodeRights() || superUsers.contains(principal.toString())) {
+    Requester requester = requester(principal, host);
+    if (principal.hasNodeRights() || superUsers.find(requester).isPresent()) {
       return true;
     }
-    AclIndex.Found found = index().find(principal.toString(), host, operation, type, name);
+    AclIndex.Found found = index().find(requester, operation, type, name);
     return found.isAllowed() || (isOpenWithoutRules && !found.hasAcls());
   }
 
@@ -104,19 +132,33 @@ public final class Authorizer {
       Principal principal, String host, Operation operation, ResourceType type) {
     // Only wildcard ACLs match the empty name.
     return allows(principal, host, operation, type, "")
-        || index().isAllowedSomewhere(principal.toString(), host, operation, type);
+        || index().isAllowedSomewhere(requester(principal, host), operation, type);
   }
 
   void noteAllowed(
       Principal principal, String host, Operation operation, ResourceType type, String name) {
     if (LOG.isDebugEnabled()) {
-      LOG.debug("Allowed: {} from {} may {} {}", principal, host, operation, type.describe(name));
+      Optional<String> group =
+          superUser(principal)
+              .or(
+                  () ->
+                      decidingGroup(
+                          index().find(requester(principal, host), operation, type, name)))
+              .filter(each -> each.startsWith(Memberships.PREFIX));
+      LOG.debug(
+          "Allowed: {} from {} may {} {}{}",
+          principal,
+          host,
+          operation,
+          type.describe(name),
+          group.map(each -> " as a member of " + each).orElse(""));
     }
   }
 
   void note(Principal principal, String host, Operation operation, ResourceType type, String name) {
-    boolean isDenied =
-        index().find(principal.toString(), host, operation, type, name).deciding().isPresent();
+    AclIndex.Found found = index().find(requester(principal, host), operation, type, name);
+    boolean isDenied = found.deciding().isPresent();
+    Optional<String> group = decidingGroup(found);
     String refusal =
         "%s from %s may not %s %s: %s"
             .formatted(
@@ -124,10 +166,13 @@ public final class Authorizer {
                 host,
                 operation,
                 type.describe(name),
-                isDenied ? "a rule denies it" : "no rule allows it");
+                isDenied
+                    ? "a rule denies it" + group.map(each -> " to " + each).orElse("")
+                    : "no rule allows it");
     refusals.log(refusal, "Refused: " + refusal);
     audit.accept(
-        new Denial(clock.wallMs(), principal.toString(), host, operation, type, name, isDenied));
+        new Denial(
+            clock.wallMs(), principal.toString(), host, operation, type, name, isDenied, group));
   }
 
   /// Warns about stored ACLs that no client can match, when they are added and at startup.

@@ -7,6 +7,7 @@ import io.millrace.host.Net;
 import io.millrace.metadata.config.Config;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.security.kerberos.Gssapi;
 import io.millrace.security.sasl.LoginException;
 import io.millrace.security.sasl.ServerExchange;
 import java.time.Duration;
@@ -130,6 +131,11 @@ public final class AuthenticationSession {
         : Math.min(usual, settings().get().maxRequestBytes());
   }
 
+  /// Whether the client has chosen PLAIN or SCRAM.
+  public boolean usesPassword() {
+    return SaslSettings.hasPasswords(mechanism);
+  }
+
   /// The enabled SASL mechanisms.
   public List<String> mechanisms() {
     return settings().map(SaslSettings::mechanisms).orElse(List.of());
@@ -155,6 +161,11 @@ public final class AuthenticationSession {
   /// Whether the client's next frame is a SASL message without a request header.
   public boolean awaitsBareMessage() {
     return isBare && attempt != null;
+  }
+
+  /// Whether a client without headers expects no response to the message that it has just sent.
+  public boolean hasEndedSilently() {
+    return attempt == null && mechanism.equals(Gssapi.MECHANISM);
   }
 
   /// Responds to a SASL message. Throws [LoginException] if authentication fails.

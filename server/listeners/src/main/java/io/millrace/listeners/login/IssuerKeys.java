@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /// The keys of the OAuth issuer (JWKS). A task reads them at startup and then periodically, so that
 /// a withdrawn key stops being valid whether or not clients authenticate. A file is read for each
-/// token. While the keys cannot be read, the last ones stay in use, as in Kafka.
+/// token. While the keys cannot be read, the last ones stay in use, as in Kafka, unless they have a
+/// lifetime.
 final class IssuerKeys {
   private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
 
@@ -38,7 +39,7 @@ final class IssuerKeys {
   private final StopSignal stop;
   private Tasks.@Nullable Task refresher;
 
-  /// Held while the keys are read, and guards the next four fields. Only clients that cannot do
+  /// Held while the keys are read, and guards the next five fields. Only clients that cannot do
   /// without newer keys wait for it: the issuer may not respond.
   private final ReentrantLock reading = new ReentrantLock();
 
@@ -46,6 +47,7 @@ final class IssuerKeys {
   private Deadline nextMiss;
   private Deadline nextWarning;
   private boolean isFailing;
+  private Deadline expiry = Deadline.NEVER;
 
   private volatile List<JsonWebKey> keys = List.of();
 
@@ -132,10 +134,15 @@ final class IssuerKeys {
         LOG.info("The keys for tokens were read from {}", file);
       }
       isFailing = false;
+      expiry = source.lifetime().map(clock::deadlineIn).orElse(Deadline.NEVER);
       return true;
     } catch (IOException | JoseException | RuntimeException e) {
       // Whatever the address returns, the node keeps running.
       warn(e);
+      if (clock.isPast(expiry)) {
+        keys = List.of();
+        text = "";
+      }
       return false;
     } finally {
       reading.unlock();

@@ -3,18 +3,22 @@ package io.millrace.listeners.login;
 import io.millrace.config.ConfiguredUsers;
 import io.millrace.config.ListenerSecurity;
 import io.millrace.config.SaslSettings;
+import io.millrace.config.identity.KerberosSettings;
 import io.millrace.host.Clock;
 import io.millrace.host.Entropy;
 import io.millrace.host.Host;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.record.DelegationTokenRecord;
+import io.millrace.security.kerberos.Gssapi;
+import io.millrace.security.kerberos.GssapiServer;
+import io.millrace.security.sasl.LoginException;
 import io.millrace.security.sasl.OAuthBearerServer;
 import io.millrace.security.sasl.PlainServer;
 import io.millrace.security.sasl.Scram;
 import io.millrace.security.sasl.ScramAccount;
 import io.millrace.security.sasl.ScramServer;
 import io.millrace.security.sasl.ServerExchange;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +39,8 @@ public final class ListenerAuthenticator {
   private final Users users;
   private final Grants grants;
   private final Optional<OAuthVerifier> tokens;
-  private final NodeCredentials nodes;
+  private final IdentitySources sources;
+  private final CommittedMetadata metadata;
 
   /// The user that nodes authenticate as at this listener, if they use it.
   private final Optional<String> userOfNodes;
@@ -62,7 +67,7 @@ public final class ListenerAuthenticator {
         metadata,
         secrets,
         random(host.entropy()),
-        NodeCredentials.NONE);
+        new IdentitySources(host, NodeCredentials.NONE, new ExternalNames(metadata, host.clock())));
   }
 
   /// @param metadata has the users of the cluster
@@ -75,13 +80,14 @@ public final class ListenerAuthenticator {
       CommittedMetadata metadata,
       Optional<TokenSecrets> secrets,
       byte[] saltSecret,
-      NodeCredentials nodes) {
-    this.nodes = nodes;
+      IdentitySources sources) {
+    this.sources = sources;
+    this.metadata = metadata;
     this.security = security;
     this.clock = host.clock();
     this.entropy = host.entropy();
     Optional<SaslSettings> settings = security.sasl();
-    this.tokens = settings.flatMap(SaslSettings::tokens).map(each -> new OAuthVerifier(host, each));
+    this.tokens = settings.flatMap(SaslSettings::tokens).map(sources::verifier);
     this.userOfNodes = settings.flatMap(SaslSettings::ownUser).filter(_ -> role != Role.CLIENTS);
     ConfiguredUsers given = settings.map(SaslSettings::users).orElse(ConfiguredUsers.NONE);
     this.configured =
@@ -98,19 +104,6 @@ public final class ListenerAuthenticator {
         .putLong(entropy.nextLong())
         .putLong(entropy.nextLong())
         .array();
-  }
-
-  /// Starts reading the OAuth issuer's keys. Throws `IOException` with a message for the operator.
-  public void start() throws IOException {
-    if (tokens.isPresent()) {
-      tokens.get().keys().start();
-    }
-  }
-
-  public void stop() throws InterruptedException {
-    if (tokens.isPresent()) {
-      tokens.get().keys().stop();
-    }
   }
 
   /// Ends the sessions of deleted credentials, and logs which password applies if a user has two.
@@ -142,9 +135,7 @@ public final class ListenerAuthenticator {
 
   /// Whether clients authenticate with passwords here.
   public boolean takesPasswords() {
-    return settings().stream()
-        .flatMap(sasl -> sasl.mechanisms().stream())
-        .anyMatch(mechanism -> !mechanism.equals(OAuthBearerServer.MECHANISM));
+    return settings().filter(SaslSettings::takesPasswords).isPresent();
   }
 
   /// The stored users, and those in the JAAS configuration.
@@ -174,14 +165,31 @@ public final class ListenerAuthenticator {
       return Optional.empty();
     }
     if (mechanism.equals(OAuthBearerServer.MECHANISM)) {
-      return tokens
-          .map(verifier -> new OAuthBearerServer(verifier::verify))
-          .map(
-              exchange ->
-                  new Attempt(exchange, () -> Principal.user(exchange.user().orElseThrow())));
+      return tokens.map(ListenerAuthenticator::beginToken);
+    } else if (mechanism.equals(Gssapi.MECHANISM)) {
+      return settings().flatMap(SaslSettings::kerberos).map(this::beginKerberos);
     }
     return Optional.of(
         Scram.forMechanism(mechanism).map(this::beginScram).orElseGet(this::beginPlain));
+  }
+
+  private static Attempt beginToken(OAuthVerifier verifier) {
+    AtomicReference<Principal> principal = new AtomicReference<>();
+    return new Attempt(
+        new OAuthBearerServer(
+            token -> {
+              TokenUser user = verifier.verify(token, true);
+              principal.set(user.principal());
+              return new OAuthBearerServer.Verified(user.principal().name(), user.endMs());
+            }),
+        () -> Objects.requireNonNull(principal.get()));
+  }
+
+  private Attempt beginKerberos(KerberosSettings kerberos) {
+    ServerExchange exchange = new GssapiServer(kerberos.service());
+    return new Attempt(
+        exchange,
+        () -> Principal.user(sources.names.ofKerberos(exchange.user().orElseThrow(), kerberos)));
   }
 
   private Attempt beginPlain() {
@@ -218,11 +226,16 @@ public final class ListenerAuthenticator {
         () -> {
           String user = exchange.user().orElseThrow();
           if (exchange.usesDelegationToken()) {
-            return Principal.user(user);
+            DelegationTokenRecord token =
+                exchange
+                    .tokenId()
+                    .flatMap(metadata.committed().tokens()::find)
+                    .orElseThrow(() -> new LoginException("the delegation token has ended"));
+            return Principal.user(user, token.groups().stream().map(each -> each.name()).toList());
           }
           return userOfNodes.filter(user::equals).isPresent()
               ? Principal.ofNodes(user)
-              : nodes.principal(user, Objects.requireNonNull(proof.get()));
+              : sources.nodes.principal(user, Objects.requireNonNull(proof.get()));
         });
   }
 
@@ -232,8 +245,7 @@ public final class ListenerAuthenticator {
       return finished.tokenId().map(grants::ofToken);
     }
     String user = finished.user().orElseThrow();
-    return mechanism.equals(OAuthBearerServer.MECHANISM)
-            || users.configuredPassword(user).isPresent()
+    return !SaslSettings.hasPasswords(mechanism) || users.configuredPassword(user).isPresent()
         ? Optional.empty()
         : Optional.of(grants.ofUser(user, Scram.forMechanism(mechanism)));
   }

@@ -4,7 +4,8 @@ import io.millrace.config.OAuthSettings;
 import io.millrace.host.Clock;
 import io.millrace.host.Host;
 import io.millrace.security.sasl.LoginException;
-import io.millrace.security.sasl.OAuthBearerServer;
+import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwk.JsonWebKey;
@@ -36,7 +37,10 @@ final class OAuthVerifier {
   private final OAuthSettings settings;
   private final IssuerKeys keys;
 
-  OAuthVerifier(Host host, OAuthSettings settings) {
+  private final ClaimReader reader;
+
+  OAuthVerifier(Host host, OAuthSettings settings, ExternalNames names) {
+    this.reader = new ClaimReader(host, settings.claims(), settings.keys().tls(), names);
     this.clock = host.clock();
     this.settings = settings;
     this.keys = new IssuerKeys(host, settings.keys());
@@ -46,8 +50,66 @@ final class OAuthVerifier {
     return keys;
   }
 
-  /// Returns the identity in a token. Throws [LoginException] if the token is invalid.
-  OAuthBearerServer.Verified verify(String token) throws LoginException {
+  /// Whether a token says that it is for this verifier.
+  boolean isAddressee(String token) {
+    try {
+      JwtClaims unverified =
+          new JwtConsumerBuilder()
+              .setSkipAllValidators()
+              .setSkipSignatureVerification()
+              .build()
+              .processToClaims(token);
+      return (settings.issuer().isEmpty() || settings.issuer().get().equals(unverified.getIssuer()))
+          && (settings.audiences().isEmpty()
+              || !Collections.disjoint(settings.audiences(), unverified.getAudience()));
+    } catch (InvalidJwtException | MalformedClaimException e) {
+      return false;
+    }
+  }
+
+  /// Returns the user of an access token. Throws [LoginException] if the token is invalid.
+  ///
+  /// @param isAtListener false over HTTP
+  TokenUser verify(String token, boolean isAtListener) throws LoginException {
+    JwtClaims claims = claims(token);
+    try {
+      if (settings.consoleClient().isPresent()
+          && claims.getAudience().equals(List.of(settings.consoleClient().get()))) {
+        throw new LoginException("an ID token of the console in place of an access token");
+      }
+      if (settings.checksType()
+          && !"Bearer"
+              .equals(claims.getClaimValue(claims.hasClaim("typ") ? "typ" : "token_type"))) {
+        throw new LoginException(
+            "a token whose typ is not Bearer. If the issuer sets none, add oauth.check.access.token.type=false");
+      }
+      return user(claims, token, isAtListener);
+    } catch (MalformedClaimException e) {
+      throw malformed(e);
+    } catch (LoginException e) {
+      throw e;
+    } catch (IOException e) {
+      throw LoginException.temporary("the groups of a token cannot be read: " + e.getMessage());
+    }
+  }
+
+  /// Returns the user of verified claims. See [ClaimReader#read].
+  TokenUser user(JwtClaims claims, String accessToken, boolean isAtListener) throws IOException {
+    try {
+      return new TokenUser(
+          reader.read(claims.getClaimsMap(), accessToken, isAtListener),
+          claims.getExpirationTime().getValueInMillis());
+    } catch (MalformedClaimException e) {
+      throw malformed(e);
+    }
+  }
+
+  private static LoginException malformed(MalformedClaimException cause) {
+    return new LoginException("a token with a malformed claim: " + cause.getMessage());
+  }
+
+  /// Checks the signature, the times, the issuer and the audience of a token.
+  JwtClaims claims(String token) throws LoginException {
     List<JsonWebKey> known = keys.current();
     try {
       return verify(token, known);
@@ -57,7 +119,7 @@ final class OAuthVerifier {
   }
 
   @SuppressWarnings("ReferenceEquality") // whether there are newer ones
-  private OAuthBearerServer.Verified verifyWithNewer(
+  private JwtClaims verifyWithNewer(
       String token, List<JsonWebKey> known, InvalidJwtException failure) throws LoginException {
     List<JsonWebKey> newer = keys.afterMiss(known);
     if (newer.isEmpty()) {
@@ -76,8 +138,7 @@ final class OAuthVerifier {
     throw new LoginException("a token that is not valid: " + details.replace(token, "[token]"));
   }
 
-  private OAuthBearerServer.Verified verify(String token, List<JsonWebKey> known)
-      throws InvalidJwtException, LoginException {
+  private JwtClaims verify(String token, List<JsonWebKey> known) throws InvalidJwtException {
     JwtConsumerBuilder builder =
         new JwtConsumerBuilder()
             .setJwsAlgorithmConstraints(ALGORITHMS)
@@ -91,16 +152,6 @@ final class OAuthVerifier {
     } else {
       builder.setExpectedAudience(settings.audiences().toArray(String[]::new));
     }
-    JwtClaims claims = builder.build().processToClaims(token);
-    try {
-      String user = claims.getClaimValue(settings.userClaim(), String.class);
-      if (user == null || user.isBlank()) {
-        throw new LoginException("a token without the claim " + settings.userClaim());
-      }
-      return new OAuthBearerServer.Verified(
-          user.trim(), claims.getExpirationTime().getValueInMillis());
-    } catch (MalformedClaimException e) {
-      throw new LoginException("a token with a malformed claim: " + e.getMessage());
-    }
+    return builder.build().processToClaims(token);
   }
 }

@@ -270,8 +270,10 @@ public final class ClientConnection {
     if (answer == null) {
       return false;
     }
-    socket.write(
-        ByteBuffer.allocate(Integer.BYTES).putInt(answer.remaining()).flip(), answer.duplicate());
+    if (!login.hasEndedSilently()) {
+      socket.write(
+          ByteBuffer.allocate(Integer.BYTES).putInt(answer.remaining()).flip(), answer.duplicate());
+    }
     return true;
   }
 

@@ -13,14 +13,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Controls access to the metrics page. With ACLs on, a user needs DESCRIBE on the cluster. Users
-/// authenticate with a certificate, or with a name and password. Unlike on other routes, a password
-/// needs no TLS, and every stored user is accepted: a controller has no listener for clients.
+/// authenticate with a certificate, a token, or a name and password. Unlike on other routes, they
+/// need no TLS, and every stored user is accepted: a controller has no listener for clients.
 public final class PageAccess {
 
   private final Host host;
   private final Optional<Authorizer> authorizer;
   private final PrincipalMappingRules names;
   private final WebPasswords passwords;
+  private final WebTokens tokens;
   private final NodeCredentials nodes;
   private final Duration failureDelay;
 
@@ -29,6 +30,7 @@ public final class PageAccess {
       Host host,
       Optional<Authorizer> authorizer,
       WebPasswords passwords,
+      WebTokens tokens,
       NodeCredentials nodes,
       PrincipalMappingRules names,
       Duration failureDelay) {
@@ -37,6 +39,7 @@ public final class PageAccess {
     this.names = names;
     this.nodes = nodes;
     this.passwords = passwords;
+    this.tokens = tokens;
     this.failureDelay = failureDelay;
   }
 
@@ -47,8 +50,7 @@ public final class PageAccess {
       return HttpReply.OK;
     }
     String given = request.headers().getOrDefault("authorization", "");
-    Optional<Principal> user =
-        given.isEmpty() ? certified(request) : login(request.sender().host(), given);
+    Optional<Principal> user = given.isEmpty() ? certified(request) : login(request, given);
     if (user.isEmpty()) {
       host.clock().sleep(failureDelay);
       return HttpReply.UNAUTHORIZED;
@@ -69,13 +71,18 @@ public final class PageAccess {
             .orElse(Principal.ANONYMOUS));
   }
 
-  /// Returns the user whose name and password the header holds; empty if they are wrong.
-  private Optional<Principal> login(String address, String header) throws InterruptedException {
+  /// Returns the user whose token, or name and password, the header holds; empty for a wrong
+  /// password.
+  private Optional<Principal> login(HttpRequest request, String header)
+      throws InterruptedException {
+    if (WebTokens.hasToken(request)) {
+      return Optional.of(tokens.verify(request).principal());
+    }
     BasicCredentials given = BasicCredentials.of(header).orElse(null);
     return given == null
         ? Optional.empty()
         : passwords
-            .check(address, given.user(), given.password())
+            .check(request.sender().host(), given.user(), given.password())
             .map(_ -> nodes.principal(given.user(), given.password()));
   }
 }

@@ -5,6 +5,7 @@ import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
 import io.millrace.http.HttpRequest;
 import io.millrace.http.Pages;
+import io.millrace.http.SingleSignOn;
 import io.millrace.listeners.access.Authorizer;
 import io.millrace.listeners.access.Permissions;
 import io.millrace.listeners.login.Principal;
@@ -82,5 +83,10 @@ public final class UserPages implements Pages, Authenticator {
     Optional<Permissions> rights =
         now.authorizer.map(acls -> acls.of(user, request.sender().host()));
     return Objects.requireNonNull(now.pages.get(request.target().head())).answer(request, rights);
+  }
+
+  @Override
+  public Optional<SingleSignOn> singleSignOn() {
+    return serving().users.signOn;
   }
 }

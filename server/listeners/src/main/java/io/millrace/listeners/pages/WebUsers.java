@@ -5,11 +5,14 @@ import io.millrace.http.Authenticator;
 import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
 import io.millrace.http.HttpRequest;
+import io.millrace.http.SingleSignOn;
 import io.millrace.listeners.login.Principal;
+import io.millrace.listeners.login.TokenUser;
 import io.millrace.listeners.tunnel.Tunnels;
 import io.millrace.metadata.config.BrokerKeys;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /// Authenticates HTTP requests as users of the cluster.
 public final class WebUsers {
@@ -25,7 +28,17 @@ public final class WebUsers {
   private final WebPasswords passwords;
   private final Tunnels tunnels;
 
-  public WebUsers(Rules rules, WebPasswords passwords, Tunnels tunnels) {
+  private final WebTokens tokens;
+  final Optional<SingleSignOn> signOn;
+
+  public WebUsers(
+      Rules rules,
+      WebPasswords passwords,
+      WebTokens tokens,
+      Optional<SingleSignOn> signOn,
+      Tunnels tunnels) {
+    this.tokens = tokens;
+    this.signOn = signOn;
     this.rules = rules;
     this.passwords = passwords;
     this.tunnels = tunnels;
@@ -33,8 +46,8 @@ public final class WebUsers {
 
   /// A user as it has authenticated.
   ///
-  /// @param proof null if it has used no password
-  record User(WebUsers all, Principal principal, WebPasswords.@Nullable Proof proof)
+  /// @param holds tests whether its password or token is still valid
+  record User(WebUsers all, Principal principal, BooleanSupplier holds)
       implements Authenticator.Identity {
     @Override
     public Optional<String> user() {
@@ -45,7 +58,12 @@ public final class WebUsers {
 
     @Override
     public boolean isValid() {
-      return proof == null || all.passwords.isValid(proof);
+      return holds.getAsBoolean();
+    }
+
+    @Override
+    public Set<String> groups() {
+      return principal.groups();
     }
 
     @Override
@@ -55,6 +73,11 @@ public final class WebUsers {
   }
 
   User identify(HttpRequest request) throws InterruptedException {
+    if (WebTokens.hasToken(request)) {
+      requireTls(request, "Tokens");
+      TokenUser user = tokens.verify(request);
+      return new User(this, user.principal(), () -> tokens.isValid(user));
+    }
     String header = request.header("authorization");
     if (!header.isEmpty()) {
       BasicCredentials given =
@@ -62,16 +85,17 @@ public final class WebUsers {
               .orElseThrow(
                   () ->
                       unauthorized(
-                          "The Authorization header must be Basic, with the name and password of a user."));
+                          "The Authorization header must be Basic, with the name and password of a user, or Bearer."));
       return signIn(request, given.user(), given.password());
     }
     Optional<java.security.Principal> certificate = request.sender().certificate();
     if (certificate.isPresent()) {
-      return new User(this, Principal.user(rules.names.user(certificate.get().getName())), null);
+      return new User(
+          this, Principal.user(rules.names.user(certificate.get().getName())), () -> true);
     }
     boolean isLocal = rules.admitsLocal && request.sender().entrance().isLocal();
     if (rules.admitsAll || (isLocal && request.namesLocalHost())) {
-      return new User(this, Principal.ANONYMOUS, null);
+      return new User(this, Principal.ANONYMOUS, () -> true);
     }
     String wayOut =
         "Authenticate as a user of the cluster, or set "
@@ -84,18 +108,23 @@ public final class WebUsers {
         : unauthorized("This address admits no anonymous requests. " + wayOut);
   }
 
-  User signIn(HttpRequest request, String name, String password) throws InterruptedException {
+  private void requireTls(HttpRequest request, String secrets) {
     HttpRequest.Entrance entrance = request.sender().entrance();
     if (rules.requiresTls && !entrance.isEncrypted() && !entrance.isLocal()) {
       throw new HttpError(
           HttpReply.FORBIDDEN,
-          "Passwords need TLS. Use an https address of %s, or set %s=false behind a proxy that ends TLS."
-              .formatted(BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_PASSWORDS_REQUIRE_TLS));
+          "%s need TLS. Use an https address of %s, or set %s=false behind a proxy that ends TLS."
+              .formatted(
+                  secrets, BrokerKeys.HTTP_LISTENERS, BrokerKeys.HTTP_PASSWORDS_REQUIRE_TLS));
     }
+  }
+
+  User signIn(HttpRequest request, String name, String password) throws InterruptedException {
+    requireTls(request, "Passwords");
     return passwords
         .check(request.sender().host(), name, password)
         .filter(WebPasswords.Proof::isOfListener)
-        .map(proof -> new User(this, Principal.user(name), proof))
+        .map(proof -> new User(this, Principal.user(name), () -> passwords.isValid(proof)))
         .orElseThrow(() -> unauthorized("The user name or the password is wrong."));
   }
 

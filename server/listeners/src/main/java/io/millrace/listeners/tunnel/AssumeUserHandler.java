@@ -34,7 +34,7 @@ public record AssumeUserHandler(String interBroker) implements ApiHandler<Assume
             && context
                 .caller()
                 .authentication()
-                .assume(Principal.user(request.user()), request.address());
+                .assume(Principal.user(request.user(), request.groups()), request.address());
     return new Reply.Now(
         response(isAssumed ? ErrorCode.NONE : ErrorCode.CLUSTER_AUTHORIZATION_FAILED));
   }

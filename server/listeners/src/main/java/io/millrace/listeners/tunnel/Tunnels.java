@@ -2,6 +2,7 @@ package io.millrace.listeners.tunnel;
 
 import io.millrace.connection.ApiConnection;
 import io.millrace.connection.ConnectionPool;
+import io.millrace.connection.SupportedVersions;
 import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
 import io.millrace.host.Host;
@@ -16,6 +17,7 @@ import io.millrace.security.sasl.Credentials;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -97,10 +99,15 @@ public final class Tunnels {
                 MAX_RESPONSE_BYTES,
                 peers.credentials)) {
       ApiConnection connection = pool.connect(broker, deadline);
-      if (connection.versions(deadline).has(ApiKey.ASSUME_USER)) {
-        var request = AssumeUserRequest.builder().user(user.name()).address(address).build();
+      SupportedVersions versions = connection.versions(deadline);
+      List<String> groups = peers.needsUser ? List.copyOf(user.groups()) : List.of();
+      short version = (short) (groups.isEmpty() ? 0 : 1);
+      if (versions.has(ApiKey.ASSUME_USER)
+          && versions.newest(ApiKey.ASSUME_USER, version) == version) {
+        var request =
+            AssumeUserRequest.builder().user(user.name()).groups(groups).address(address).build();
         var response =
-            (AssumeUserResponse) connection.call(ApiKey.ASSUME_USER, (short) 0, request, deadline);
+            (AssumeUserResponse) connection.call(ApiKey.ASSUME_USER, version, request, deadline);
         if (response.errorCode() != ErrorCode.NONE.code()) {
           throw new IOException(
               "the broker at %s does not let this node act as %s: %s"

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.config.KeySource;
 import io.millrace.config.OAuthSettings;
+import io.millrace.config.identity.ClaimMapping;
+import io.millrace.config.identity.ClaimPath;
 import io.millrace.host.Deadline;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.security.tls.TlsSettings;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
@@ -63,11 +66,20 @@ class TokensTest {
                       TlsSettings.client(),
                       Duration.ofHours(1),
                       Duration.ofMillis(100),
-                      Duration.ofSeconds(10)),
+                      Duration.ofSeconds(10),
+                      Optional.empty()),
                   Optional.empty(),
                   List.of(),
-                  "sub",
-                  30));
+                  new ClaimMapping(
+                      List.of(new ClaimMapping.UserClaim(new ClaimPath("sub"), Optional.empty())),
+                      Optional.empty(),
+                      "",
+                      ",",
+                      Optional.empty()),
+                  30,
+                  false,
+                  Optional.empty()),
+              new ExternalNames(() -> ClusterImage.EMPTY, host.clock()));
       simulation.run(
           host,
           "logins",
@@ -87,12 +99,12 @@ class TokensTest {
         (host, tokens, issuer) -> {
           String token = token(key, host.clock().wallMs() + Duration.ofDays(1).toMillis());
           issuer.answerWith(200, answer(key));
-          assertThat(tokens.verify(token).user()).isEqualTo("alice");
+          assertThat(tokens.verify(token, true).principal().name()).isEqualTo("alice");
           issuer.hang();
           host.clock().sleep(Duration.ofHours(2));
           for (int i = 0; i < 5; i++) {
             Deadline soon = host.clock().deadlineIn(Duration.ofSeconds(1));
-            assertThat(tokens.verify(token).user()).isEqualTo("alice");
+            assertThat(tokens.verify(token, true).principal().name()).isEqualTo("alice");
             assertThat(host.clock().isPast(soon)).isFalse();
             host.clock().sleep(Duration.ofSeconds(6));
           }
@@ -110,10 +122,10 @@ class TokensTest {
         (host, tokens, issuer) -> {
           long end = host.clock().wallMs() + Duration.ofDays(1).toMillis();
           issuer.answerWith(200, answer(old));
-          assertThat(tokens.verify(token(old, end)).user()).isEqualTo("alice");
+          assertThat(tokens.verify(token(old, end), true).principal().name()).isEqualTo("alice");
           issuer.answerWith(200, answer(next));
           host.clock().sleep(Duration.ofHours(2));
-          assertThat(tokens.verify(token(next, end)).user()).isEqualTo("alice");
+          assertThat(tokens.verify(token(next, end), true).principal().name()).isEqualTo("alice");
         });
   }
 
@@ -127,14 +139,14 @@ class TokensTest {
         (host, tokens, issuer) -> {
           String token = token(key, host.clock().wallMs() + Duration.ofDays(1).toMillis());
           issuer.answerWith(200, answer(key));
-          assertThat(tokens.verify(token).user()).isEqualTo("alice");
+          assertThat(tokens.verify(token, true).principal().name()).isEqualTo("alice");
           host.clock().sleep(Duration.ofSeconds(1));
           issuer.answerWith(503, "");
           host.clock().sleep(Duration.ofMinutes(61));
           assertThat(issuer.requests()).hasSizeBetween(8, 16);
           issuer.answerWith(200, answer(other));
           host.clock().sleep(Duration.ofSeconds(11));
-          assertThatThrownBy(() -> tokens.verify(token))
+          assertThatThrownBy(() -> tokens.verify(token, true))
               .hasMessageStartingWith("a token that is not valid")
               .hasMessageNotContaining(token.substring(token.lastIndexOf('.')));
         });

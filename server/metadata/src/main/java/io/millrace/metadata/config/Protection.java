@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /// `sasl.` cannot be checked, and is refused.
 public final class Protection {
   private static final String KAFKA = "org.apache.kafka.common.security.";
+  private static final String STRIMZI = "io.strimzi.kafka.oauth.";
 
   /// The protection that a setting asks for, by the name of the setting.
   private static final Map<String, String> ASKED =
@@ -27,11 +28,9 @@ public final class Protection {
   /// Settings that protect nothing here, whatever their value.
   private static final List<String> HARMLESS =
       List.of(
-          // No listener supports GSSAPI.
+          // A node gets a new ticket when it needs one.
           "sasl.kerberos.kinit.cmd",
           "sasl.kerberos.min.time.before.relogin",
-          "sasl.kerberos.principal.to.local.rules",
-          "sasl.kerberos.service.name",
           "sasl.kerberos.ticket.renew.jitter",
           "sasl.kerberos.ticket.renew.window.factor",
           // How a node would obtain a token for itself, which it never does.
@@ -73,7 +72,10 @@ public final class Protection {
   /// Values, besides the default, that ask for no more than the broker does.
   private static final Map<String, List<String>> FULFILLED =
       Map.ofEntries(
-          Map.entry("principal.builder.class", classes("auth.DefaultPrincipalBuilder")),
+          Map.entry(
+              "principal.builder.class",
+              classes(
+                  "auth.DefaultPrincipalBuilder", STRIMZI + "server.OAuthKafkaPrincipalBuilder")),
           Map.entry("security.protocol", List.of("PLAINTEXT")),
           Map.entry(
               "sasl.client.callback.handler.class",
@@ -83,6 +85,7 @@ public final class Protection {
           Map.entry(
               "sasl.login.callback.handler.class",
               classes(
+                  STRIMZI + "client.JaasClientOauthLoginCallbackHandler",
                   "oauthbearer.OAuthBearerLoginCallbackHandler",
                   "oauthbearer.secured.OAuthBearerLoginCallbackHandler",
                   "oauthbearer.internals.unsecured.OAuthBearerUnsecuredLoginCallbackHandler")),
@@ -90,12 +93,15 @@ public final class Protection {
               "sasl.login.class",
               classes(
                   "authenticator.DefaultLogin",
+                  "kerberos.KerberosLogin",
                   "oauthbearer.internals.OAuthBearerRefreshingLogin")),
           Map.entry(
               "sasl.oauthbearer.jwt.validator.class", classes("oauthbearer.BrokerJwtValidator")),
           Map.entry(
               "sasl.server.callback.handler.class",
               classes(
+                  STRIMZI + "server.JaasServerOauthValidatorCallbackHandler",
+                  "authenticator.SaslServerCallbackHandler",
                   "oauthbearer.OAuthBearerValidatorCallbackHandler",
                   "oauthbearer.secured.OAuthBearerValidatorCallbackHandler",
                   "plain.internals.PlainServerCallbackHandler",
@@ -114,7 +120,7 @@ public final class Protection {
   private Protection() {}
 
   private static List<String> classes(String... names) {
-    return Stream.of(names).map(name -> KAFKA + name).toList();
+    return Stream.of(names).map(name -> name.startsWith(STRIMZI) ? name : KAFKA + name).toList();
   }
 
   /// Returns an error message if the setting asks for protection that it would not get; empty
@@ -149,7 +155,7 @@ public final class Protection {
   /// The security setting at the end of an unknown name that looks like a malformed listener
   /// prefix. Other prefixes belong to plug-ins, which have clients of their own.
   private static Optional<String> misplaced(String name) {
-    if (!name.matches("(?i)(listeners?|plain|scram[-._]sha[-._]\\d+|oauthbearer)\\..*")) {
+    if (!name.matches("(?i)(listeners?|plain|scram[-._]sha[-._]\\d+|oauthbearer|gssapi)\\..*")) {
       return Optional.empty();
     }
     for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
@@ -164,7 +170,7 @@ public final class Protection {
     if (setting.startsWith("ssl.")) {
       return Optional.of("encryption");
     }
-    if (setting.startsWith("sasl.")) {
+    if (setting.startsWith("sasl.") || setting.startsWith("console.sso.")) {
       return Optional.of("authentication");
     }
     return Optional.ofNullable(ASKED.get(setting));

@@ -12,11 +12,12 @@ public enum SecurityScope {
   LISTENER,
   /// `listener.name.<listener>.oauthbearer.`
   OAUTHBEARER,
+  /// `listener.name.<listener>.gssapi.`
+  GSSAPI,
   /// `listener.name.<listener>.<mechanism>.`
   MECHANISM;
 
-  /// The mechanisms that a prefix may name. No listener supports GSSAPI, so its settings are
-  /// unused.
+  /// The mechanisms that a prefix may name.
   private static final List<String> MECHANISMS =
       List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI");
 
@@ -46,10 +47,15 @@ public enum SecurityScope {
     if (setting.startsWith("sasl.oauthbearer.")) {
       return Optional.of(OAUTHBEARER);
     }
+    if (setting.startsWith("sasl.kerberos.")) {
+      return Optional.of(GSSAPI);
+    }
     if (setting.startsWith("ssl.") || setting.startsWith("sasl.")) {
       return Optional.of(LISTENER);
     }
-    return setting.startsWith("delegation.token.") ? Optional.of(NODE) : Optional.empty();
+    return setting.startsWith("delegation.token.") || setting.startsWith("console.sso.")
+        ? Optional.of(NODE)
+        : Optional.empty();
   }
 
   /// Returns why the setting would have no effect under this name, as the end of a sentence.
@@ -69,8 +75,8 @@ public enum SecurityScope {
     if (this == LISTENER) {
       return Optional.of("applies to a whole listener: leave the mechanism out of its name");
     }
-    return this == OAUTHBEARER && !mechanism.equals(name())
-        ? Optional.of("is for OAUTHBEARER, not for " + mechanism)
+    return this != MECHANISM && !mechanism.equals(name())
+        ? Optional.of("is for " + this + ", not for " + mechanism)
         : Optional.empty();
   }
 }

@@ -16,6 +16,7 @@ import io.millrace.metadata.record.ClientQuotaRecord;
 import io.millrace.metadata.record.ConfigRecord;
 import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.metadata.record.FeatureLevelRecord;
+import io.millrace.metadata.record.MembershipRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.MirrorProgressRecord;
 import io.millrace.metadata.record.MirrorRecord;
@@ -61,6 +62,7 @@ public final class ExportedMetadata {
           ConfigRecord.class,
           DelegationTokenRecord.class,
           FeatureLevelRecord.class,
+          MembershipRecord.class,
           MirrorProgressRecord.class,
           MirrorRecord.class,
           MirroredTopicRecord.class,

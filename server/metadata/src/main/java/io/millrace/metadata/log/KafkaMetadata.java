@@ -23,6 +23,7 @@ import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.metadata.record.EndTransactionRecord;
 import io.millrace.metadata.record.FeatureLevelRecord;
 import io.millrace.metadata.record.FenceBrokerRecord;
+import io.millrace.metadata.record.MembershipRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.MirrorProgressRecord;
 import io.millrace.metadata.record.MirrorRecord;
@@ -168,7 +169,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
           NoOpRecord _ -> {}
       // Kafka has no such records.
       case ArchiveRecord _, ArchiveWriterRecord _, PartitionArchiveRecord _ -> {}
-      case MirrorRecord _, MirrorProgressRecord _, MirroredTopicRecord _ -> {}
+      case MirrorRecord _, MirrorProgressRecord _, MirroredTopicRecord _, MembershipRecord _ -> {}
       case BeginTransactionRecord _, AbortTransactionRecord _, EndTransactionRecord _ ->
           throw new IllegalStateException("a transaction within another: " + record);
     }

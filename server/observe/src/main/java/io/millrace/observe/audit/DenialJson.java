@@ -32,6 +32,9 @@ final class DenialJson {
       json.writeStringField("resource", denial.type().name().toLowerCase(Locale.ROOT));
       json.writeStringField("name", denial.name());
       json.writeStringField("reason", denial.isDenied() ? "a rule denies it" : "no rule allows it");
+      if (denial.group().isPresent()) {
+        json.writeStringField("group", denial.group().get());
+      }
       json.writeEndObject();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -7,6 +7,7 @@ import io.millrace.listeners.access.Operation;
 import io.millrace.listeners.access.ResourceType;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class AuditTrailTest {
@@ -19,7 +20,8 @@ class AuditTrailTest {
             Operation.WRITE,
             ResourceType.TRANSACTIONAL_ID,
             "x".repeat(nameLength),
-            false);
+            false,
+            Optional.empty());
     return Collections.nCopies(count, refusal);
   }
 

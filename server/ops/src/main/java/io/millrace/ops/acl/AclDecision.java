@@ -5,10 +5,17 @@ import io.millrace.client.admin.AccessRule;
 import io.millrace.client.admin.Setting;
 import io.millrace.listeners.access.AclIndex;
 import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.Requester;
 import io.millrace.listeners.access.ResourceType;
+import io.millrace.listeners.access.SuperUsers;
+import io.millrace.metadata.identity.Memberships;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
 
 /// Whether an operation is allowed.
 ///
@@ -19,27 +26,49 @@ public record AclDecision(boolean isAllowed, String text) {
   /// Decides as the brokers do, from their ACLs and settings.
   ///
   /// @param asked the operations to check, written as ACLs that would allow them
-  public static List<AclDecision> all(Client client, List<AccessRule> asked) {
+  /// @param claimed the groups that the user is assumed to have from a token
+  public static List<AclDecision> all(
+      Client client, List<AccessRule> asked, Collection<String> claimed) {
     List<AccessRule> rules = client.admin().accessRules().list();
     AclIndex index = new AclIndex(rules.stream().map(AclDecision::stored).toList());
     List<Setting> settings = client.admin().settings().ofAnyBroker();
-    return asked.stream().map(question -> decide(question, index, settings)).toList();
+    Map<String, List<String>> stored = client.admin().users().groups();
+    return asked.stream()
+        .map(question -> decide(question, requester(question, claimed, stored), index, settings))
+        .toList();
   }
 
-  private static AclDecision decide(AccessRule question, AclIndex index, List<Setting> settings) {
-    List<String> superUsers =
-        Arrays.stream(value(settings, "super.users").split(";", -1)).map(String::strip).toList();
+  /// A question about a group is one about a member without ACLs of its own.
+  private static Requester requester(
+      AccessRule question, Collection<String> claimed, Map<String, List<String>> stored) {
+    String principal = question.principal();
+    String name = principal.substring(principal.indexOf(':') + 1);
+    List<String> groups =
+        principal.startsWith(Memberships.PREFIX)
+            ? List.of(name)
+            : stored.getOrDefault(name, List.of());
+    return new Requester(
+        principal,
+        new TreeSet<>(claimed),
+        new TreeSet<>(groups),
+        question.host().equals(ALL) ? "" : question.host());
+  }
+
+  private static AclDecision decide(
+      AccessRule question, Requester requester, AclIndex index, List<Setting> settings) {
+    Optional<String> superUser = new SuperUsers(value(settings, "super.users")).find(requester);
     AclIndex.Found found =
         index.find(
-            question.principal(),
-            question.host().equals(ALL) ? "" : question.host(),
+            requester,
             Operation.valueOf(question.operation().name()),
             ResourceType.valueOf(question.resource().name()),
             question.name());
     String why;
     boolean isAllowed = true;
-    if (superUsers.contains(question.principal())) {
-      why = "it is one of super.users";
+    if (superUser.isPresent()) {
+      why =
+          superUser.filter(each -> !each.equals(question.principal())).orElse("it")
+              + " is one of super.users";
     } else if (found.deciding().isPresent()) {
       isAllowed = found.isAllowed();
       why = "by the ACL '" + shown(found.deciding().get()) + "'";

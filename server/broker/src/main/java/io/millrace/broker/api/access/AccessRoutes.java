@@ -10,6 +10,7 @@ import io.millrace.host.Host;
 import io.millrace.listeners.access.Authorizer;
 import io.millrace.listeners.access.Operation;
 import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Notices;
 import io.millrace.listeners.route.Guard;
 import io.millrace.listeners.route.Route;
 import io.millrace.metadata.controller.ControllerRuntime;
@@ -42,6 +43,10 @@ public final class AccessRoutes {
     Clock clock = local.clock();
     alterUsers = new Route<>(new AlterUsersHandler(runtime, clock), AccessGuards::alterUsers);
     changes.add(new Route<>(new QuotaHandlers.Alter(runtime, clock), AccessGuards::alterQuotas));
+    changes.add(
+        new Route<>(
+            new MembershipHandlers.Alter(new ControllerReply(runtime, clock)),
+            Guard.cluster(Operation.ALTER)));
     if (Authorizer.isConfigured(config.settings())) {
       changes.add(new Route<>(new AclHandlers.Create(runtime, clock), AccessGuards::createRules));
       changes.add(new Route<>(new AclHandlers.Delete(runtime, clock), AccessGuards::deleteRules));
@@ -95,7 +100,18 @@ public final class AccessRoutes {
             new Route<>(
                 new QuotaHandlers.Describe(local.metadata()),
                 Guard.cluster(Operation.DESCRIBE_CONFIGS))));
+    all.add(
+        latest.before(
+            new Route<>(
+                new MembershipHandlers.Describe(local.metadata(), config),
+                Guard.cluster(Operation.DESCRIBE))));
     return all;
+  }
+
+  /// The route of `millrace whoami`.
+  public Route<?> ofCaller(Optional<Authorizer> authorizer) {
+    return latest.before(
+        open(new DescribeCallerHandler(local.metadata(), authorizer, new Notices(local.clock()))));
   }
 
   /// The routes for delegation tokens. Their handlers do the authorization, because it depends on

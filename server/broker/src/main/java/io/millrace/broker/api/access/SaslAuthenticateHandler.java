@@ -52,8 +52,16 @@ final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateReques
           "Failed authentication from %s at listener %s: %s"
               .formatted(context.caller().address(), context.listener(), e.getMessage()));
       clock.sleep(login.failureDelay());
+      if (e.isTemporary()) {
+        return new Reply.Close("the client may retry its authentication");
+      }
       return new Reply.Now(
-          refusal(ErrorCode.SASL_AUTHENTICATION_FAILED, "wrong user name or password"), true);
+          refusal(
+              ErrorCode.SASL_AUTHENTICATION_FAILED,
+              login.usesPassword()
+                  ? "wrong user name or password"
+                  : "the credentials are refused; the node's log says why"),
+          true);
     }
   }
 

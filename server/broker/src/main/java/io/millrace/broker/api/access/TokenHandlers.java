@@ -14,10 +14,12 @@ import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.access.WriteDelegationToken;
+import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ClaimedGroup;
 import io.millrace.protocol.message.CreateDelegationTokenRequest;
 import io.millrace.protocol.message.CreateDelegationTokenRequest.CreatableRenewers;
 import io.millrace.protocol.message.CreateDelegationTokenResponse;
@@ -37,6 +39,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -136,6 +139,7 @@ public final class TokenHandlers {
             .owner(token.owner())
             .requester(token.requester())
             .renewers(token.renewers())
+            .groups(token.groups().stream().map(ClaimedGroup::name).toList())
             .issueTimestampMs(token.issueTimestamp())
             .maxTimestampMs(token.maxTimestamp())
             .expiryTimestampMs(token.expirationTimestamp())
@@ -170,6 +174,12 @@ public final class TokenHandlers {
             .orElse(true)) {
       return new Reply.Now(notCreated(ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED));
     }
+    // Without its owner's groups, a token would be a way around their deny ACLs.
+    Set<String> groups = owner.equals(requester) ? context.caller().principal().groups() : Set.of();
+    if (!groups.isEmpty()
+        && metadata.committed().nodes().firstWithout(Memberships.FEATURE, -1).isPresent()) {
+      return new Reply.Now(notCreated(ErrorCode.UNSUPPORTED_VERSION));
+    }
     long now = host.clock().wallMs();
     long most =
         request.maxLifetimeMs() <= 0 ? longestMs : Math.min(longestMs, request.maxLifetimeMs());
@@ -179,6 +189,7 @@ public final class TokenHandlers {
             .owner(owner)
             .requester(requester)
             .renewers(request.renewers().stream().map(TokenHandlers::name).toList())
+            .groups(WriteTokenHandler.claimed(groups))
             .issueTimestamp(now)
             .maxTimestamp(later(now, most))
             .expirationTimestamp(later(now, Math.min(most, lifetimeMs)))

@@ -10,9 +10,12 @@ import io.millrace.metadata.controller.access.WriteDelegationToken;
 import io.millrace.metadata.record.DelegationTokenRecord;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ClaimedGroup;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.WriteDelegationTokenRequest;
 import io.millrace.protocol.message.WriteDelegationTokenResponse;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /// Stores a delegation token on behalf of a broker, which has already authorized the request.
@@ -46,6 +49,7 @@ final class WriteTokenHandler implements ApiHandler<WriteDelegationTokenRequest>
             .owner(request.owner())
             .requester(request.requester())
             .renewers(request.renewers())
+            .groups(claimed(request.groups()))
             .issueTimestamp(request.issueTimestampMs())
             .maxTimestamp(request.maxTimestampMs())
             .expirationTimestamp(request.expiryTimestampMs())
@@ -59,5 +63,9 @@ final class WriteTokenHandler implements ApiHandler<WriteDelegationTokenRequest>
 
   private static ApiMessage response(ErrorCode error) {
     return WriteDelegationTokenResponse.builder().errorCode(error.code()).build();
+  }
+
+  static List<ClaimedGroup> claimed(Collection<String> names) {
+    return names.stream().map(name -> ClaimedGroup.builder().name(name).build()).toList();
   }
 }

@@ -13,6 +13,7 @@ import io.millrace.metadata.record.AccessControlEntryRecord;
 import io.millrace.metadata.record.ArchiveRecord;
 import io.millrace.metadata.record.ClientQuotaRecord;
 import io.millrace.metadata.record.ConfigRecord;
+import io.millrace.metadata.record.MembershipRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionRecord;
@@ -74,6 +75,7 @@ public record RestoreMetadata(int brokerId, long brokerEpoch, List<MetadataRecor
     } else if (change instanceof ConfigRecord
         || change instanceof UserScramCredentialRecord
         || change instanceof AccessControlEntryRecord
+        || change instanceof MembershipRecord
         || change instanceof ClientQuotaRecord) {
       records.add(change);
     } else if (!(change instanceof PartitionRecord)) {

@@ -3,6 +3,7 @@ package io.millrace.metadata.controller.node;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.Map;
@@ -21,6 +22,13 @@ final class FeaturesInUse {
     }
     if (!supported.containsKey(Mirrors.FEATURE) && !image.mirrors().byName().isEmpty()) {
       return refusal(node, "mirrors");
+    }
+    // Older versions could store ACLs for groups. Their nodes may restart until they are upgraded.
+    boolean isUpgraded = image.nodes().firstWithout(Memberships.FEATURE, -1).isEmpty();
+    if (!supported.containsKey(Memberships.FEATURE)
+        && isUpgraded
+        && image.clients().toRecords().stream().anyMatch(Memberships::isAbout)) {
+      return refusal(node, "groups of users");
     }
     return Optional.empty();
   }

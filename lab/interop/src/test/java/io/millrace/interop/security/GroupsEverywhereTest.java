@@ -1,0 +1,254 @@
+package io.millrace.interop.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.fixture.samples.ValidRequests;
+import io.millrace.client.Client;
+import io.millrace.client.admin.NewTopic;
+import io.millrace.client.record.NewRecord;
+import io.millrace.connection.ApiConnection;
+import io.millrace.connection.ConnectionPool;
+import io.millrace.console.Console;
+import io.millrace.formats.ClusterRegistry;
+import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import io.millrace.host.Net;
+import io.millrace.host.jdk.JdkHost;
+import io.millrace.interop.Web;
+import io.millrace.nodes.NodeProcess;
+import io.millrace.ops.acl.AclSyntax;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ApiVersionsRequest;
+import io.millrace.protocol.message.ApiVersionsResponse;
+import io.millrace.protocol.message.DescribeCallerRequest;
+import io.millrace.registry.RegistryApi;
+import io.millrace.rest.RestApi;
+import io.millrace.schema.Registry;
+import io.millrace.schema.model.SchemaType;
+import io.millrace.security.sasl.Credentials;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Every API and every HTTP route, at each of three nodes, decides an ACL of a group as it does the
+/// same ACL of the user.
+@Timeout(900)
+@Tag("interop")
+final class GroupsEverywhereTest {
+  private static final List<String> EVERYTHING =
+      List.of("cluster", "topic:*", "group:*", "transactional-id:*", "delegation-token:*");
+  private static final String TOPIC = "guarded";
+  private static final Pattern REFUSAL =
+      Pattern.compile(
+          "rrorCode=(29|30|31|53|65)\\b|\\w+_AUTHORIZATION_FAILED|^40[13]|User:ann needs");
+  private static final String QUERY =
+      "?topic=guarded&group=workers&subject=guarded-value&user=bob&operation=read&resource=topic:other&key=k&node=1&level=NONE&before=0&name=retention.ms&wait=0&limit=1&partition=0&partitions=3";
+
+  @AutoClose private final TestIssuer issuer = new TestIssuer();
+  @AutoClose private final SecuredNodes nodes;
+  private final Host host = JdkHost.brief((_, e) -> e.printStackTrace());
+
+  GroupsEverywhereTest(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+    nodes = new SecuredNodes(folder, 3, SecuredNodes.withTokens(issuer));
+  }
+
+  @Test
+  void aGroupsAclHasTheEffectOfTheUsers() throws Exception {
+    nodes.cluster.start();
+    try (Client admin = nodes.admin()) {
+      admin.admin().topics().create(NewTopic.of(TOPIC).withPartitions(3));
+      for (int partition = 0; partition < 3; partition++) {
+        var _ = admin.topic(TOPIC).send(NewRecord.of("k", "v").withPartition(partition));
+      }
+      List<Map<String, String>> byPermission = new ArrayList<>();
+      for (boolean isAllowed : List.of(false, true)) {
+        Map<String, String> expected = answers(admin, "User:ann", isAllowed, List.of());
+        assertThat(answers(admin, "Group:team", isAllowed, List.of("other", "team")).entrySet())
+            .as("a claimed group")
+            .containsAll(expected.entrySet());
+        admin.admin().users().join("ann", List.of("team"));
+        assertThat(answers(admin, "Group:team", isAllowed, List.of()).entrySet())
+            .as("a stored group")
+            .containsAll(expected.entrySet());
+        admin.admin().users().leave("ann", List.of("team"));
+        byPermission.add(expected);
+      }
+      assertThat(byPermission.getLast().values())
+          .noneMatch(answer -> REFUSAL.matcher(answer).find());
+      assertThat(
+              byPermission.getFirst().keySet().stream()
+                  .filter(
+                      call ->
+                          byPermission
+                              .getFirst()
+                              .get(call)
+                              .equals(byPermission.getLast().get(call)))
+                  .map(call -> call.replaceFirst(" at \\d$", ""))
+                  .distinct())
+          .as("the calls whose sample gets the same answer with and without permission")
+          .containsExactlyInAnyOrder(UNGUARDED.strip().split(",\\s+", -1));
+    }
+  }
+
+  /// A deny stands beside an allow for the user, so that a lost group opens the door.
+  private Map<String, String> answers(
+      Client admin, String principal, boolean isAllowed, List<String> claimed) throws Exception {
+    admin.admin().accessRules().remove(admin.admin().accessRules().list());
+    admin.admin().accessRules().add(AclSyntax.acls(principal, "all", EVERYTHING, "*", isAllowed));
+    admin
+        .admin()
+        .accessRules()
+        .add(AclSyntax.acls(isAllowed ? principal : "ann", "all", EVERYTHING, "*", true));
+    String token = issuer.token(Map.of("sub", "ann", "groups", claimed));
+    Map<String, String> answers = new TreeMap<>();
+    for (NodeProcess node : nodes.cluster.nodes()) {
+      askApis(node, token, admin.describe(TOPIC).id(), answers);
+    }
+    for (NodeProcess node : nodes.cluster.nodes()) {
+      askRoutes(admin, node.id(), token, answers);
+    }
+    return answers;
+  }
+
+  private void askApis(NodeProcess node, String token, Uuid topic, Map<String, String> answers)
+      throws IOException {
+    Net.Endpoint address = Net.Endpoint.parse(node.bootstrap());
+    Deadline deadline = host.clock().deadlineIn(Duration.ofMinutes(3));
+    try (ConnectionPool pool =
+        new ConnectionPool(host, "test", 1 << 24, Optional.of(Credentials.token(() -> token)))) {
+      // This waits until the node has the latest ACLs.
+      var _ =
+          pool.call(
+              address,
+              ApiKey.DESCRIBE_CALLER,
+              (short) 0,
+              DescribeCallerRequest.builder().build(),
+              deadline);
+      var announced =
+          (ApiVersionsResponse)
+              pool.call(
+                  address,
+                  ApiKey.API_VERSIONS,
+                  (short) 0,
+                  ApiVersionsRequest.builder().build(),
+                  deadline);
+      for (var each : announced.apiKeys()) {
+        ApiKey api =
+            Stream.of(ApiKey.values())
+                .filter(key -> key.id() == each.apiKey())
+                .findAny()
+                .orElseThrow();
+        try (ApiConnection connection = pool.connect(address, deadline)) {
+          String answer =
+              connection
+                  .call(
+                      api,
+                      each.maxVersion(),
+                      ValidRequests.sample(api, each.maxVersion(), TOPIC, topic),
+                      deadline)
+                  .toString();
+          answers.put(api + " at " + node.id(), outcome(answer, false));
+        }
+      }
+    }
+  }
+
+  private void askRoutes(Client admin, int node, String token, Map<String, String> answers)
+      throws Exception {
+    Web web = nodes.webs.get(node - 1);
+    String[] headers = {"Authorization", "Bearer " + token, "X-Millrace-Console", "1"};
+    String cluster = Web.find("'cluster_id':'([^']+)", web.get("/v3/clusters", headers));
+    for (String route :
+        Stream.of(List.of("GET /metrics"), RestApi.routes(), RegistryApi.routes(), Console.routes())
+            .flatMap(List::stream)
+            .toList()) {
+      // Earlier routes delete it.
+      int schema =
+          ClusterRegistry.of(admin)
+              .register("guarded-value", Registry.request(SchemaType.AVRO, "\"int\"", List.of()));
+      String[] parts = route.split(" ", 2);
+      String path =
+          parts[1]
+              .replace("{topic}", TOPIC)
+              .replace("{subject}", "guarded-value")
+              .replace("{cluster}", cluster)
+              .replace("{group}", "workers")
+              .replace("{version}", "latest")
+              .replace("{id}", "" + schema)
+              .replace("{guid}", UUID.nameUUIDFromBytes(new byte[0]).toString())
+              .replaceAll("\\{\\w+}", "0");
+      String query =
+          route.endsWith("delete-topic")
+              ? "?topic=absent"
+              : QUERY + "&to=" + (route.endsWith("seek") ? "start" : "absent");
+      var request =
+          web.request(path + query, headers)
+              .header("Content-Type", "application/vnd.kafka.json.v2+json")
+              .method(
+                  parts[0],
+                  HttpRequest.BodyPublishers.ofString(
+                      parts[0].equals("GET") ? "" : body(route).replace('\'', '"')));
+      var response = web.http().send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+      try (InputStream in = response.body()) {
+        String text =
+            route.matches(".*/(events|metrics)") ? "" : new String(in.readAllBytes(), UTF_8);
+        answers.put(
+            route + " at " + node,
+            outcome(
+                response.statusCode() + " " + text,
+                route.matches("GET (/api)?/(topics|subjects|schemas)")));
+      }
+    }
+  }
+
+  private static String body(String route) {
+    if (route.contains("/v3/")) {
+      return "{'value':{'type':'STRING','data':'v'}}";
+    } else if (route.matches(".*/(records|send)")) {
+      return "{'value':1}";
+    } else if (route.contains("/topics/")) {
+      return "{'records':[{'value':1}]}";
+    }
+    return route.endsWith("/page") ? "" : Web.schema("AVRO", "'int'");
+  }
+
+  /// Requests change the cluster, so only what ACLs decide is compared: refusals, and what a list
+  /// shows.
+  private static String outcome(String answer, boolean isList) {
+    return REFUSAL
+            .matcher(answer)
+            .results()
+            .map(MatchResult::group)
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining(" "))
+        + (isList && answer.contains(TOPIC) ? " listed" : "");
+  }
+
+  /// These need no permission, hide what the user may not see, or have a sample that names nothing.
+  private static final String UNGUARDED =
+      """
+    API_VERSIONS
+    """;
+}

@@ -1,0 +1,96 @@
+package io.millrace.interop.security;
+
+import io.millrace.bench.peer.Repository;
+import io.millrace.client.Client;
+import io.millrace.client.ClientSettings;
+import io.millrace.interop.KafkaClients;
+import io.millrace.interop.Web;
+import io.millrace.nodes.FreePorts;
+import io.millrace.nodes.LocalCluster;
+import io.millrace.nodes.NodeAddress;
+import io.millrace.nodes.NodeLog;
+import io.millrace.nodes.NodeProcess;
+import io.millrace.nodes.NodeProgram;
+import io.millrace.security.ClientSecurity;
+import io.millrace.security.sasl.Credentials;
+import io.millrace.security.sasl.Scram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Nodes with ACLs and an HTTP listener each. `admin` has the password `secret`.
+final class SecuredNodes implements AutoCloseable {
+  final LocalCluster cluster;
+  final List<Web> webs = new ArrayList<>();
+  private final Path folder;
+
+  SecuredNodes(Path folder, int count, Map<String, String> more) throws IOException {
+    this.folder = folder;
+    // Kerberos needs host names.
+    List<NodeAddress> addresses =
+        NodeAddress.free(count).stream()
+            .map(
+                each -> new NodeAddress(each.id(), "localhost", each.port(), each.controllerPort()))
+            .toList();
+    List<NodeProcess> nodes = new ArrayList<>();
+    for (NodeAddress address : addresses) {
+      webs.add(new Web(FreePorts.next()));
+      Map<String, String> settings = new TreeMap<>(address.settings(addresses));
+      settings.put("http.listeners", "http://127.0.0.1:" + webs.getLast().port());
+      settings.put(
+          "listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT");
+      settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-512");
+      settings.put(
+          "sasl.jaas.config",
+          "ScramLoginModule required username=node password=node user_admin=secret;");
+      settings.put(
+          "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+      settings.put("super.users", "User:admin;Group:admins");
+      settings.put("delegation.token.secret.key", "secret");
+      settings.putAll(more);
+      Path own = Files.createDirectories(folder.resolve("node-" + address.id()));
+      nodes.add(
+          new NodeProcess(
+              address,
+              NodeProgram.millrace(Repository.find().launcher(), own.resolve("data"), settings),
+              own,
+              new NodeLog(own.resolve("server.log"))));
+    }
+    cluster = new LocalCluster(nodes);
+  }
+
+  /// The settings for tokens that have their groups in the claim `groups`.
+  static Map<String, String> withTokens(TestIssuer issuer) {
+    Map<String, String> settings = new TreeMap<>(issuer.brokerSettings());
+    settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-512,OAUTHBEARER");
+    settings.put("sasl.oauthbearer.groups.claim.name", "groups");
+    return settings;
+  }
+
+  Client connect(Credentials credentials) {
+    return Client.connect(
+        ClientSettings.of(cluster.bootstrap())
+            .security(new ClientSecurity(Optional.empty(), Optional.of(credentials))));
+  }
+
+  Client admin() {
+    return connect(Credentials.scram(Scram.SHA_512, "admin", "secret"));
+  }
+
+  /// Waits until the first node has logged a text.
+  void awaitLogged(String text) throws Exception {
+    KafkaClients.await(
+        "the log has: " + text,
+        () -> Files.readString(folder.resolve("node-1/server.log")).contains(text));
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

@@ -1,0 +1,72 @@
+package io.millrace.metadata.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.host.Entropy;
+import io.millrace.metadata.Acl;
+import io.millrace.metadata.ClientRecords;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureRange;
+import io.millrace.metadata.controller.access.AlterMemberships;
+import io.millrace.metadata.controller.access.CreateAcls;
+import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.node.RegisterController;
+import io.millrace.metadata.identity.Memberships;
+import io.millrace.metadata.mirror.Mirrors;
+import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.MirrorRecord;
+import io.millrace.protocol.Uuid;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Groups and mirrors beside nodes that do not know them.
+final class OlderNodesTest {
+  private final Entropy entropy = new SeededEntropy(1);
+  private final TestController controller = new TestController(Clusters.DEFAULTS);
+
+  private static RegisterController node(int id, String... features) {
+    SortedMap<String, FeatureRange> ranges = new TreeMap<>();
+    Stream.concat(Stream.of(ClientRecords.FEATURE), Stream.of(features))
+        .forEach(name -> ranges.put(name, new FeatureRange((short) 1, (short) 1)));
+    return new RegisterController(id, new Uuid(7, id), List.of(), ranges);
+  }
+
+  @Test
+  void groupsWaitForTheLastOlderNodeAndThenKeepItOut() {
+    Acl deny = new Acl((byte) 2, "pay", (byte) 3, "Group:interns", "*", (byte) 3, (byte) 2);
+    ClusterImage mixed =
+        Clusters.after(ClusterImage.EMPTY, entropy, node(1, Memberships.FEATURE), node(2));
+    ClusterImage upgraded = Clusters.after(mixed, entropy, node(2, Memberships.FEATURE));
+    assertThat(controller.decide(upgraded, node(2), entropy).answer()).isEqualTo(Outcome.DONE);
+
+    for (Command<Outcome> change :
+        List.<Command<Outcome>>of(
+            new CreateAcls(List.of(deny)),
+            new AlterMemberships("ann", List.of("interns"), false))) {
+      List<MetadataRecord> records = controller.decide(mixed, change, entropy).records();
+      assertThat(ClientRecords.unsupportingNode(records, mixed, 1)).contains(2);
+      assertThat(ClientRecords.unsupportingNode(records, upgraded, 1)).isEmpty();
+      assertThat(
+              controller
+                  .decide(Clusters.apply(upgraded, records), node(2), entropy)
+                  .answer()
+                  .message())
+          .contains("without groups of users");
+    }
+  }
+
+  @Test
+  void aMirrorKeepsAnOlderNodeOut() {
+    ClusterImage image =
+        Clusters.apply(ClusterImage.EMPTY, List.of(MirrorRecord.builder().name("m").build()));
+
+    assertThat(controller.decide(image, node(2), entropy).answer().message())
+        .contains("without mirrors");
+    assertThat(controller.decide(image, node(2, Mirrors.FEATURE), entropy).answer())
+        .isEqualTo(Outcome.DONE);
+  }
+}
