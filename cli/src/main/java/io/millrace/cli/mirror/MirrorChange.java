@@ -174,7 +174,7 @@ abstract class MirrorChange extends AdminCommand {
     @Option(
         names = "--truncate",
         description =
-            "Cuts off records even if clients still write, or they are only in the object store.")
+            "Cuts off records even if they were written after the takeover, or are only in the object store.")
     private boolean truncates;
 
     Reverse() {

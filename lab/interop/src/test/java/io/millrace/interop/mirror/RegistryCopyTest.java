@@ -54,6 +54,7 @@ final class RegistryCopyTest {
                   old.post("/subjects/a%2Fb/versions", order),
                   register(old, ":.other:c", "'long'"),
                   old.call("PUT", "/config/z", "{'compatibility':'FULL'}"),
+                  old.call("PUT", "/config/:.other:", "{'compatibility':'NONE','normalize':true}"),
                   register(own, "mine", "'bytes'")))
           .allMatch(each -> each.startsWith("200"));
       String from =
@@ -93,6 +94,10 @@ final class RegistryCopyTest {
   }
 
   private static List<String> content(Web web) throws Exception {
-    return List.of(web.get("/schemas?deleted=true"), web.get("/subjects"), web.get("/config/z"));
+    return List.of(
+        web.get("/schemas?deleted=true"),
+        web.get("/subjects"),
+        web.get("/config/z"),
+        web.get("/config/:.other:"));
   }
 }

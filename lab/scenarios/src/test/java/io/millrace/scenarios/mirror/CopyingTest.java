@@ -13,6 +13,7 @@ import io.millrace.metadata.Acl;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.mirror.Mirrors;
+import io.millrace.ops.acl.AclSyntax;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.message.AlterClientQuotasRequest;
 import io.millrace.protocol.message.AlterClientQuotasResponse;
@@ -312,6 +313,7 @@ final class CopyingTest extends TwoSites {
     if (failsOver) {
       west.order(command("failover"));
     }
+    west.run(client -> client.admin().users().join("ann", List.of("staff")));
     pass(10);
     assertThat(west.status().toString() + west.cluster.image()).doesNotContain("hunter2");
     west.cluster.node(1).crash();
@@ -326,6 +328,7 @@ final class CopyingTest extends TwoSites {
     next.write("a", "z");
     assertThat(next.read("a"))
         .containsExactly("0=x", "1=y", failsOver ? "2000000002=z" : "1000000002=z");
+    assertThat(next.cluster.image().memberships().of("ann")).containsExactly("staff");
     assertThat(next.cluster.image().mirrors()).isEqualTo(Mirrors.NONE);
   }
 
@@ -512,5 +515,28 @@ final class CopyingTest extends TwoSites {
     pass(7);
 
     assertThat(east.cluster.image().accessRules().byId()).isEmpty();
+  }
+
+  @Test
+  void storedGroupsFollowWithTheirAcls() {
+    start(WITH_ACLS);
+    east.run(
+        client -> {
+          client.admin().users().join("ann", List.of("interns", "staff"));
+          client
+              .admin()
+              .accessRules()
+              .add(AclSyntax.acls("Group:interns", "read", List.of("topic:pay"), "*", false));
+        });
+    west.run(client -> client.admin().users().join("ann", List.of("own")));
+    mirror();
+    east.run(client -> client.admin().users().leave("ann", List.of("staff")));
+    pass(7);
+    west.losePower();
+
+    assertThat(west.cluster.image().memberships().of("ann")).containsExactly("interns", "own");
+    assertThat(west.cluster.image().accessRules().byId().values())
+        .extracting(Acl::principal)
+        .containsExactly("Group:interns");
   }
 }

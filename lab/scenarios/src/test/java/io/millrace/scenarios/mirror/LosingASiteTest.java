@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.fixture.Batches;
-import io.millrace.broker.fixture.SimulatedProgram;
-import io.millrace.client.Client;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.protocol.Uuid;
@@ -17,7 +15,6 @@ import io.millrace.protocol.message.ListTransactionsRequest;
 import io.millrace.protocol.message.ListTransactionsResponse;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -167,10 +164,12 @@ final class LosingASiteTest extends TwoSites {
     mirror();
     openTransaction();
     transact("kept");
-    pass(3);
+    pass(6);
     west.cutFrom(east);
 
-    assertThat(west.order(command("failover"))).doesNotContain("set aside");
+    assertThat(west.order(command("failover")))
+        .contains("older than the records")
+        .doesNotContain("set aside");
     assertThat(west.read("b")).containsExactly("0=kept");
   }
 
@@ -228,23 +227,11 @@ final class LosingASiteTest extends TwoSites {
     start();
     mirror();
     west.order(command("failover"));
-    SimulatedProgram producer =
-        new SimulatedProgram(
-            simulation,
-            "producer",
-            (host, stopped) -> {
-              try (Client client = east.connect(host)) {
-                while (!stopped.getAsBoolean()) {
-                  var _ = client.topic("a").send("k", "live");
-                  host.clock().sleep(Duration.ofMillis(500));
-                }
-              }
-            });
-    producer.start();
+    pass(3);
+    east.write("a", "live");
 
     assertThatThrownBy(() -> east.order(command("reverse", west)))
-        .hasMessageContaining("clients still write");
-    producer.stop();
+        .hasMessageContaining("was written here after");
     west.run(client -> client.admin().topics().purge("a"));
     mirror();
     assertThat(west.read("a")).isEqualTo(east.read("a"));

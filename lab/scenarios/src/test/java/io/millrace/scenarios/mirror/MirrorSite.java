@@ -16,6 +16,7 @@ import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.internal.access.Machinery;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.connection.NoResponseException;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
@@ -194,7 +195,15 @@ public final class MirrorSite {
   }
 
   public DescribedMirror status() {
-    return ask(client -> mirrors(client).describe(MIRROR).getFirst());
+    return ask(
+        client -> {
+          try {
+            return mirrors(client).describe(MIRROR).getFirst();
+          } catch (NoResponseException _) {
+            // In a new cluster, the client may hear from one broker that another is not there.
+            return mirrors(client).describe(MIRROR).getFirst();
+          }
+        });
   }
 
   DescribedMirrorTopic status(String topic) {

@@ -232,19 +232,20 @@ final class MovingInTest extends TwoSites {
   }
 
   @Test
-  void aResetDuringAPauseIsCopiedAndADeletionIsListed() {
+  void aResetDuringAPauseBlocksThePromotionAndADeletionIsListed() {
     start();
     east.commit("reset", A, 2);
     east.commit("deleted", A, 2);
     mirror();
     west.order(command("pause"));
-    pass(2);
     east.commit("reset", A, 1);
     east.run(client -> client.admin().groups().delete("deleted"));
     west.order(command("resume"));
     west.awaitCopied();
 
-    assertThat(west.offsets("reset")).isEqualTo(Map.of(A, 1L));
+    assertThat(west.status().problems()).hasSize(1);
+    assertThatThrownBy(() -> west.order(command("promote")))
+        .hasMessageContaining("'reset' is at offset 2 of a-0 here, and at 1");
     assertThat(west.status().notes())
         .singleElement()
         .asString()

@@ -28,6 +28,8 @@ record Failover(Operation operation) {
   /// To cut off more than this for the sake of whole transactions takes the operator's word.
   private static final long MAX_CUT_MS = 60_000;
 
+  private static final long USUAL_OFFSET_DELAY_MS = 5_000;
+
   void run() throws IOException, InterruptedException {
     long coveredOffset =
         operation.services.image().mirrors().progressOf(operation.name).metadataOffset();
@@ -40,6 +42,7 @@ record Failover(Operation operation) {
                 .formatted(topic.name()));
       }
     }
+    warnOfOldOffsets();
     Truncations truncations = new Truncations(operation.services, operation.name);
     operation.insist(
         () -> {
@@ -54,6 +57,19 @@ record Failover(Operation operation) {
         });
     operation.insist(
         () -> truncations.finish(operation.topics(MirrorState.TRUNCATING::equals), true));
+  }
+
+  private void warnOfOldOffsets() throws IOException, InterruptedException {
+    Probe probe = Probe.of(operation.services, operation.name);
+    long ageMs = probe.ofSteward().groupsAgeMs();
+    long newestMs =
+        probe.partitions().values().stream().mapToLong(ProbedPartition::lagMs).min().orElse(ageMs);
+    if (ageMs - newestMs > USUAL_OFFSET_DELAY_MS
+        && !operation.topics(MirrorState::isCopying).isEmpty()) {
+      operation.warnings.add(
+          "The offsets of groups are %d s older than the records, because of an open transaction or a slow partition. Groups will repeat that much, also with exactly-once"
+              .formatted((ageMs - newestMs) / 1000));
+    }
   }
 
   private void decide(List<MirroredTopicRecord> topics) throws IOException, InterruptedException {

@@ -89,6 +89,7 @@ record Promotion(Operation operation) {
     }
     operation.warnings.addAll(topics.problems());
     operation.warnings.addAll(access.notes());
+    operation.warnings.addAll(access.describeOwn());
   }
 
   /// Returns the time at which the topics were found ready.
@@ -107,6 +108,9 @@ record Promotion(Operation operation) {
     }
     var _ = lastOffsets(topics);
     checkMembers(topics);
+    if (!probe.ofSteward().conflicts().isEmpty()) {
+      throw new IOException(probe.ofSteward().conflicts().getFirst());
+    }
     return operation.services.clock().nanos();
   }
 

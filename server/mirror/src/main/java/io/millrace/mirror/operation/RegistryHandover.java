@@ -58,6 +58,9 @@ record RegistryHandover(Operation operation) {
     }
     if (isSourceRunning && new LocalRegistry(operation.services).isImporting()) {
       operation.insist(this::copyAll);
+    } else if (!isSourceRunning) {
+      operation.warnings.add(
+          "Schemas that were registered since the last pass are missing, even if their records are here. Register them with their IDs in mode IMPORT");
     }
     endImport();
     operation.insist(

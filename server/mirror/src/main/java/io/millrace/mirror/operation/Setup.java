@@ -1,6 +1,5 @@
 package io.millrace.mirror.operation;
 
-import io.millrace.metadata.Acl;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.Features;
@@ -29,10 +28,8 @@ import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirror;
 import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirrorTopic;
 import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -41,7 +38,7 @@ import java.util.Optional;
 record Setup(Operation operation) {
   static final String REVERSING = "'millrace mirror reverse' has not ended. Run it again";
   private static final int MAX_BYTES = 100_000;
-  private static final Duration QUIET_TIME = Duration.ofSeconds(2);
+  private static final long CLOCK_SKEW_MS = 2_000;
 
   /// With more, producer ids would not be exact as JavaScript numbers.
   private static final int MAX_ID_RANGE = 80;
@@ -131,11 +128,7 @@ record Setup(Operation operation) {
       operation.warnings.addAll(access.notes());
       if (isReverse) {
         warnOfOwnTopics(mirror, source);
-      }
-      for (Acl acl : isReverse ? access.own() : List.<Acl>of()) {
-        operation.warnings.add(
-            "The source lacks an ACL of %s for '%s'. If it was revoked there, delete it here"
-                .formatted(acl.principal(), acl.resourceName()));
+        operation.warnings.addAll(access.describeOwn());
       }
     }
   }
@@ -144,15 +137,18 @@ record Setup(Operation operation) {
   private void requireQuiet(List<MirroredTopicRecord> topics)
       throws IOException, InterruptedException {
     LogQueries logs = new LogQueries(operation.services.local());
-    Map<TopicPartition, Long> before =
-        logs.ends(
-            MirrorStore.partitions(topics).stream()
-                .filter(name -> operation.services.image().partition(name).isPresent())
-                .toList());
-    operation.services.clock().sleep(QUIET_TIME);
-    if (!logs.ends(before.keySet()).equals(before)) {
-      throw new Refusal(
-          "clients still write to this cluster, and their records would be cut off. Stop them, or add --truncate");
+    for (MirroredTopicRecord topic : topics) {
+      List<TopicPartition> own =
+          MirrorStore.partitions(List.of(topic)).stream()
+              .filter(name -> operation.services.image().partition(name).isPresent())
+              .toList();
+      Optional<TopicPartition> written =
+          logs.anyWrittenSince(own, topic.completeMs() + CLOCK_SKEW_MS);
+      if (written.isPresent()) {
+        throw new Refusal(
+            "%s was written here after the source had taken it over. If this site is still in use, as after a drill, do not reverse it. To cut those records off, add --truncate",
+            written.get());
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.mirror.operation;
 
+import io.millrace.cluster.topics.StateTopics;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.mirror.remote.Brokers;
 import io.millrace.protocol.message.ApiKey;
@@ -13,8 +14,9 @@ import io.millrace.protocol.message.ListTransactionsResponse;
 import java.io.IOException;
 import java.util.List;
 
-/// Aborts the open transactions of this cluster that have written to topics which it now mirrors,
-/// and fences their producers. Their commits would succeed without their records.
+/// Aborts the open transactions of this cluster that have written to topics which it now mirrors or
+/// to the offsets of groups, and fences their producers. Their commits would succeed without their
+/// records.
 record StaleTransactions(Operation operation) {
   void abort() throws IOException, InterruptedException {
     Brokers local = operation.services.local();
@@ -42,7 +44,9 @@ record StaleTransactions(Operation operation) {
                   DescribeTransactionsResponse.class)
               .transactionStates()) {
         local.check(each.errorCode(), "transaction " + each.transactionalId());
-        if (each.topics().stream().anyMatch(topic -> isMirrored(topic.topic()))) {
+        if (each.topics().stream()
+            .anyMatch(
+                topic -> topic.topic().equals(StateTopics.OFFSETS) || isMirrored(topic.topic()))) {
           fence(broker, each.transactionalId(), each.transactionTimeoutMs());
         }
       }

@@ -6,16 +6,33 @@ import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse;
 import io.millrace.protocol.message.DescribeGroupsRequest;
 import io.millrace.protocol.message.DescribeGroupsResponse;
+import io.millrace.protocol.message.ShareGroupDescribeRequest;
+import io.millrace.protocol.message.ShareGroupDescribeResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Asks which topics the members of a consumer group read. Its offsets do not tell before its first
-/// commit.
+/// Asks which topics the members of a consumer or share group read. Its offsets do not tell before
+/// its first commit.
 public record AssignedTopics(Brokers cluster) {
   public Set<String> of(GroupQueries.Group group) throws IOException, InterruptedException {
     Set<String> topics = new TreeSet<>();
+    if (group.isShare()) {
+      var request = ShareGroupDescribeRequest.builder().groupIds(List.of(group.id())).build();
+      cluster
+          .call(
+              group.coordinator(),
+              ApiKey.SHARE_GROUP_DESCRIBE,
+              1,
+              request,
+              ShareGroupDescribeResponse.class)
+          .groups()
+          .stream()
+          .flatMap(each -> each.members().stream())
+          .forEach(member -> topics.addAll(member.subscribedTopicNames()));
+      return topics;
+    }
     addClassic(group, topics);
     if (cluster.version(group.coordinator(), ApiKey.CONSUMER_GROUP_DESCRIBE, 0) >= 0) {
       var request = ConsumerGroupDescribeRequest.builder().groupIds(List.of(group.id())).build();

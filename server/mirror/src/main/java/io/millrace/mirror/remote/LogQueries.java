@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,15 @@ public record LogQueries(Brokers cluster) {
   public SortedMap<TopicPartition, Long> starts(Collection<TopicPartition> partitions)
       throws IOException, InterruptedException {
     return offsets(partitions, EARLIEST);
+  }
+
+  /// Returns a partition that has a record with this timestamp or a later one.
+  public Optional<TopicPartition> anyWrittenSince(
+      Collection<TopicPartition> partitions, long timeMs) throws IOException, InterruptedException {
+    return offsets(partitions, timeMs).entrySet().stream()
+        .filter(each -> each.getValue() >= 0)
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 
   public long end(TopicPartition partition) throws IOException, InterruptedException {
@@ -96,7 +106,7 @@ public record LogQueries(Brokers cluster) {
       }
     }
     for (TopicPartition name : partitions) {
-      if (offsets.getOrDefault(name, -1L) < 0) {
+      if (timestamp < 0 && offsets.getOrDefault(name, -1L) < 0) {
         throw new IOException(cluster + " reports no offset of " + name);
       }
     }

@@ -10,24 +10,25 @@ import io.millrace.host.Tasks;
 import io.millrace.metadata.record.MirrorRecord;
 import io.millrace.mirror.remote.SourceSettings;
 import io.millrace.mirror.state.MirrorServices;
+import io.millrace.mirror.state.Steps;
 import io.millrace.schema.Registry;
 import io.millrace.schema.RegistrySettings;
 import io.millrace.schema.model.SchemaException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One pass over the source's registry, which copies what this cluster's lacks: versions with their
-/// IDs, soft deletions and compatibility levels. It asks subject by subject, because not all
-/// registries have `GET /schemas`.
+/// IDs, soft deletions and settings. It asks subject by subject, because not all registries have
+/// `GET /schemas`.
 public final class SchemaCopy {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaCopy.class);
   private static final int NOT_FOUND = 404;
@@ -35,10 +36,15 @@ public final class SchemaCopy {
   private static final int MAX_RETRIES = 10;
   private static final int MAX_PROBLEMS = 20;
   private static final String DELETED = "?deleted=true";
+  private static final List<String> SETTINGS =
+      List.of("compatibilityLevel", "compatibilityPolicy", "compatibilityGroup", "normalize");
 
   private final Registry source;
   private final LocalRegistry local;
-  private final List<String> problems = new ArrayList<>();
+  private final Tasks tasks;
+  private final Set<String> problems = new ConcurrentSkipListSet<>();
+  private final Map<String, Tasks.Body> imports = new ConcurrentSkipListMap<>();
+  private final Map<String, Tasks.Body> deletions = new ConcurrentSkipListMap<>();
 
   public SchemaCopy(MirrorServices services, MirrorRecord mirror) throws IOException {
     RegistrySettings settings =
@@ -48,6 +54,7 @@ public final class SchemaCopy {
                     RegistrySettings.of(all.get(SourceSettings.REGISTRY), Map.of(), all)
                         .orElseThrow());
     this.source = new Registry(request -> sendPaced(services.host(), request), settings);
+    this.tasks = services.host().tasks();
     this.local = new LocalRegistry(services);
   }
 
@@ -79,50 +86,59 @@ public final class SchemaCopy {
       return List.of(
           "No schemas are copied, because the registry here has left mode IMPORT. Run 'millrace mirror add' again");
     }
-    Map<String, Tasks.Body> imports = new LinkedHashMap<>();
-    Map<String, Tasks.Body> deletions = new LinkedHashMap<>();
-    imports.put("The global compatibility level", () -> copyLevel("/config"));
-    for (String subject : subjects()) {
-      String versions = Registry.path(subject) + "/versions";
-      // In this order, a version that is added meanwhile does not look deleted.
-      Set<String> all = texts(find(source, versions + DELETED));
-      Set<String> live = texts(find(source, versions));
-      for (String version : all) {
-        String name = "version %s of subject '%s'".formatted(version, subject);
-        String path = versions + "/" + Registry.encoded(version);
-        imports.put("The " + name, () -> copyVersion(subject, path, live.contains(version)));
-        if (!live.contains(version)) {
-          deletions.put("The deletion of " + name, () -> delete(path));
-        }
-      }
-      imports.put(
-          "The compatibility level of subject '" + subject + "'",
-          () -> copyLevel("/config/" + Registry.encoded(subject)));
-    }
+    imports.put("The global configuration", () -> copySettings("/config"));
+    Steps.forEach(tasks, subjects(), false, this::plan);
     runAll(imports);
     runAll(deletions);
     return problems.stream().limit(MAX_PROBLEMS).toList();
   }
 
+  private void plan(String subject) throws IOException {
+    String versions = Registry.path(subject) + "/versions";
+    // In this order, a version that is added meanwhile does not look deleted.
+    Set<String> all = texts(find(source, versions + DELETED));
+    Set<String> live = texts(find(source, versions));
+    if (all.isEmpty()) {
+      problems.add("The source lists subject '" + subject + "', but delivers no version of it.");
+    }
+    for (String version : all) {
+      String name = "version %s of subject '%s'".formatted(version, subject);
+      String path = versions + "/" + Registry.encoded(version);
+      imports.put("The " + name, () -> copyVersion(subject, path, live.contains(version)));
+      if (!live.contains(version)) {
+        deletions.put("The deletion of " + name, () -> delete(path));
+      }
+    }
+    for (String scope : List.of(subject, subject.replaceFirst("(?s)^(:\\.[^:]*:).*", "$1"))) {
+      imports.put(
+          "The configuration of '" + scope + "'",
+          () -> copySettings("/config/" + Registry.encoded(scope)));
+    }
+  }
+
   /// References make steps depend on each other, so refused ones are repeated while others succeed.
   private void runAll(Map<String, Tasks.Body> steps) throws IOException, InterruptedException {
-    Map<String, String> refused = new LinkedHashMap<>();
+    Map<String, String> refused = new ConcurrentSkipListMap<>();
     do {
       refused.clear();
-      for (Map.Entry<String, Tasks.Body> step : steps.entrySet()) {
-        try {
-          step.getValue().run();
-        } catch (SchemaException e) {
-          refused.put(step.getKey(), MirrorServices.reason(e));
-        }
-      }
+      Steps.forEach(
+          tasks,
+          steps.entrySet(),
+          false,
+          step -> {
+            try {
+              step.getValue().run();
+            } catch (SchemaException e) {
+              refused.put(step.getKey(), MirrorServices.reason(e));
+            }
+          });
     } while (steps.keySet().retainAll(refused.keySet()));
     refused.forEach((name, reason) -> problems.add(name + " is not copied: " + reason));
   }
 
   private void copyVersion(String subject, String path, boolean isLive) throws IOException {
     if (!(find(source, path + DELETED) instanceof ObjectNode there)) {
-      return; // deleted meanwhile
+      throw new SchemaException("the source lists it, but does not deliver it.");
     }
     JsonNode here = find(local.api, isLive ? path : path + DELETED);
     if (!here.path("id").equals(there.path("id"))
@@ -141,16 +157,18 @@ public final class SchemaCopy {
     }
   }
 
-  private void copyLevel(String path) throws IOException {
-    String level = find(source, path).path("compatibilityLevel").asText();
-    if (level.equals(find(local.api, path).path("compatibilityLevel").asText())) {
-      return;
-    }
-    if (level.isEmpty()) {
+  private static ObjectNode settings(Registry registry, String path) throws IOException {
+    return find(registry, path) instanceof ObjectNode all
+        ? all.retain(SETTINGS).removeNulls()
+        : JsonNodeFactory.instance.objectNode();
+  }
+
+  private void copySettings(String path) throws IOException {
+    ObjectNode wanted = settings(source, path);
+    if (wanted.isEmpty()) {
       delete(path);
-    } else {
-      local.api.call(
-          "PUT", path, JsonNodeFactory.instance.objectNode().put("compatibility", level));
+    } else if (!wanted.equals(settings(local.api, path))) {
+      local.api.call("PUT", path, wanted);
     }
   }
 

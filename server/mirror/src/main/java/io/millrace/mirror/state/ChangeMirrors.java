@@ -11,6 +11,7 @@ import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.AccessControlEntryRecord;
 import io.millrace.metadata.record.ClientQuotaRecord;
 import io.millrace.metadata.record.FeatureLevelRecord;
+import io.millrace.metadata.record.MembershipRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.MirrorProgressRecord;
 import io.millrace.metadata.record.MirrorRecord;
@@ -94,6 +95,7 @@ public record ChangeMirrors(long version, List<MetadataRecord> changes)
       return List.of();
     } else if (!(change instanceof AccessControlEntryRecord
         || change instanceof RemoveAccessControlEntryRecord
+        || change instanceof MembershipRecord
         || change instanceof ClientQuotaRecord
         || (change instanceof FeatureLevelRecord level
             && level.name().equals(Features.PRODUCER_ID_RANGE)))) {

@@ -7,6 +7,7 @@ import io.millrace.listeners.quota.QuotaKey;
 import io.millrace.metadata.Acl;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.QuotaEntity;
+import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.log.RecordFrame;
 import io.millrace.metadata.record.MetadataRecord;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /// Compares the source's ACLs, quotas and users with this cluster's. It removes only ACLs and
@@ -77,8 +79,13 @@ public final class AccessSync {
   }
 
   /// The ACLs of this cluster that the source lacks, and that stay.
-  public List<Acl> own() {
-    return own;
+  public List<String> describeOwn() {
+    return own.stream()
+        .map(
+            acl ->
+                "The source lacks an ACL of %s for '%s'. If it was revoked there, delete it here"
+                    .formatted(acl.principal(), acl.resourceName()))
+        .toList();
   }
 
   /// Returns the changes that make this cluster follow the source.
@@ -96,7 +103,9 @@ public final class AccessSync {
     if (read.isEmpty()) {
       return; // One broker without an authorizer must not remove the copied ones.
     }
-    Set<Acl> wanted = enforceable(read.get(), notes);
+    MembershipSync memberships = new MembershipSync(services, mirror, source);
+    changes.addAll(memberships.plan(adoptsCommon, notes));
+    Set<Acl> wanted = enforceable(read.get(), memberships.knownGroups(), notes);
     if (!wanted.isEmpty() && services.broker().authorizer().isEmpty()) {
       throw new Refusal(
           "the source has ACLs, but this cluster would let everybody read its records. Set authorizer.class.name on all nodes, or add the mirror with --no-acls");
@@ -181,10 +190,19 @@ public final class AccessSync {
   /// Replaces the ACLs whose principal or host this cluster does not know, so that they open
   /// nothing. A deny then holds for all users. An allow becomes a deny that matches nobody, because
   /// a resource without any ACL may be open to all.
-  static Set<Acl> enforceable(List<Acl> all, List<String> notes) throws Refusal {
+  static Set<Acl> enforceable(List<Acl> all, Predicate<String> isKnownGroup, List<String> notes)
+      throws Refusal {
     Set<Acl> kept = new LinkedHashSet<>();
     for (Acl acl : all) {
-      Outcome outcome = AclHandlers.check(acl);
+      boolean lacksMembers = acl.isForGroup() && !isKnownGroup.test(acl.principal());
+      Outcome outcome =
+          lacksMembers
+              ? Outcome.failed(
+                  ErrorCode.INVALID_REQUEST,
+                  "the group has no members here, until 'millrace user join' or "
+                      + BrokerKeys.SASL_OAUTHBEARER_GROUPS_CLAIM_NAME
+                      + " gives it some")
+              : AclHandlers.check(acl);
       if (outcome.isDone()) {
         kept.add(acl);
         continue;
@@ -207,12 +225,13 @@ public final class AccessSync {
             acl.principal(), acl.resourceName(), outcome.message());
       }
       notes.add(
-          "The ACL of %s for '%s' %s: %s. Replace it at the source"
+          "The ACL of %s for '%s' %s: %s%s"
               .formatted(
                   acl.principal(),
                   acl.resourceName(),
                   allows ? "is not copied" : "denies all users here",
-                  outcome.message()));
+                  outcome.message(),
+                  lacksMembers ? "" : ". Replace it at the source"));
     }
     return kept;
   }

@@ -10,6 +10,7 @@ import io.millrace.mirror.remote.GroupQueries.Group;
 import io.millrace.mirror.remote.GroupQueries.Position;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.mirror.state.Patterns;
+import io.millrace.mirror.state.Steps;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
@@ -20,18 +21,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The offsets that the groups of one cluster have in mirrored topics, at one moment.
 ///
 /// @param errors of the groups that cannot be read, by id
 public record GroupOffsets(
     Map<Group, Map<TopicPartition, Position>> byGroup, Map<String, ErrorCode> errors) {
-  private static final int MAX_CONCURRENT_COMMITS = 16;
 
   public GroupOffsets() {
     this(new LinkedHashMap<>(), Map.of());
@@ -153,32 +149,10 @@ public record GroupOffsets(
   /// not keep the others from it.
   void commit(Brokers cluster, Tasks tasks) throws IOException, InterruptedException {
     GroupQueries queries = new GroupQueries(cluster);
-    var waiting = new ConcurrentLinkedQueue<>(byGroup.entrySet());
-    AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
-    Tasks.Body work =
-        () -> {
-          for (var next = waiting.poll(); next != null; next = waiting.poll()) {
-            try {
-              queries.commit(queries.twin(next.getKey()), next.getValue());
-            } catch (IOException | RuntimeException e) {
-              failure.set(e);
-            }
-          }
-        };
-    List<Tasks.Task> running =
-        Stream.generate(() -> tasks.start("mirror-commits", work))
-            .limit(Math.min(byGroup.size(), MAX_CONCURRENT_COMMITS))
-            .toList();
-    try {
-      for (Tasks.Task task : running) {
-        task.join();
-      }
-    } finally {
-      waiting.clear();
-    }
-    Exception last = failure.get();
-    if (last != null) {
-      throw new IOException(MirrorServices.reason(last), last);
-    }
+    Steps.forEach(
+        tasks,
+        byGroup.entrySet(),
+        true,
+        each -> queries.commit(queries.twin(each.getKey()), each.getValue()));
   }
 }

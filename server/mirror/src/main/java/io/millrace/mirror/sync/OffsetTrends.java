@@ -32,8 +32,13 @@ final class OffsetTrends {
 
   /// The offsets to commit in each cluster.
   ///
-  /// @param undecided by group, a note on an offset that is ahead here for no known reason
-  record Changes(GroupOffsets local, GroupOffsets source, Map<String, String> undecided) {}
+  /// @param conflicts by group, an offset that is ahead here for no known reason
+  /// @param leftovers by group, an offset that the source lacks
+  record Changes(
+      GroupOffsets local,
+      GroupOffsets source,
+      Map<String, String> conflicts,
+      Map<String, String> leftovers) {}
 
   /// One cluster's offset. A reading may lack it while its coordinator moves.
   private static final class Side {
@@ -76,12 +81,6 @@ final class OffsetTrends {
         event = event == Event.LOCAL_RESET ? Event.NOTHING : event;
       } else if (atLocal < 0) {
         event = Event.LOCAL_RESET;
-      } else if (event == Event.NOTHING
-          && there != null
-          && here != null
-          && here.group.isUnjoined()) {
-        // Its offsets here are a copy, so the source's have fallen while nobody watched.
-        event = Event.SOURCE_RESET;
       }
     }
   }
@@ -100,11 +99,17 @@ final class OffsetTrends {
     trends.keySet().retainAll(keys);
     keys.removeIf(
         key -> ofSource.errors().containsKey(key.group) || ofLocal.errors().containsKey(key.group));
-    Changes changes = new Changes(new GroupOffsets(), new GroupOffsets(), new TreeMap<>());
+    Changes changes =
+        new Changes(new GroupOffsets(), new GroupOffsets(), new TreeMap<>(), new TreeMap<>());
     for (Key key : keys) {
       decide(key, source.get(key), local.get(key), limits.get(key), changes);
     }
     return changes;
+  }
+
+  /// Forgets what was seen in some topics.
+  void forget(Set<String> topics) {
+    trends.keySet().removeIf(key -> topics.contains(key.partition.topic()));
   }
 
   private void decide(
@@ -120,15 +125,16 @@ final class OffsetTrends {
         && !hasMembers(here)
         && trend.event == Event.NOTHING
         && offset(here) > offset(there)) {
-      changes.undecided.computeIfAbsent(
-          key.group,
-          _ ->
-              "Group '%s' is at offset %d of %s here, and %s at the source. If it was reset or deleted there, do the same here"
-                  .formatted(
-                      key.group,
-                      offset(here),
-                      key.partition,
-                      there == null ? "has none" : "at " + offset(there)));
+      (there == null ? changes.leftovers : changes.conflicts)
+          .computeIfAbsent(
+              key.group,
+              _ ->
+                  "Group '%s' is at offset %d of %s here, and %s at the source. Reset or delete it where that is wrong, or exclude the group"
+                      .formatted(
+                          key.group,
+                          offset(here),
+                          key.partition,
+                          there == null ? "has none" : "at " + offset(there)));
     }
     if (trend.event == (isAhead ? Event.LOCAL_PROGRESS : Event.LOCAL_RESET)) {
       if (here != null && !hasMembers(there)) {

@@ -9,6 +9,7 @@ import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.remote.Source;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.mirror.state.MirrorStore;
+import io.millrace.mirror.state.Steps;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ProbeMirrorResponse.ProbedPartition;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the offsets of groups, and records the mirror's progress.
@@ -45,6 +47,8 @@ final class Rounds {
   private @Nullable Round unstable;
 
   private volatile List<String> notes = List.of();
+  private volatile List<String> conflicts = List.of();
+  private long exchangedAt = -1;
   private volatile long appliedMs = -1;
 
   private record Round(
@@ -65,6 +69,10 @@ final class Rounds {
   }
 
   /// The groups whose offsets differ in a way that only an operator can settle.
+  List<String> conflicts() {
+    return conflicts;
+  }
+
   List<String> notes() {
     return notes;
   }
@@ -74,6 +82,7 @@ final class Rounds {
     MirrorRecord mirror = services.store().mirror(name);
     // What groups did while they were independent must not reach the source.
     if (mirroring().isEmpty() || mirror.isReadOnly() != wasReadOnly) {
+      conflicts = List.of();
       notes = List.of();
       trends = new OffsetTrends();
       wasReadOnly = mirror.isReadOnly();
@@ -92,6 +101,13 @@ final class Rounds {
     long startedMs = services.clock().wallMs();
     // Read after the progress is recorded: a failover that began before cuts at the earlier one.
     List<MirroredTopicRecord> topics = mirroring();
+    // A pause may have begun and ended since the last round.
+    trends.forget(
+        topics.stream()
+            .filter(each -> each.sinceOffset() > exchangedAt)
+            .map(MirroredTopicRecord::name)
+            .collect(Collectors.toSet()));
+    exchangedAt = topics.stream().mapToLong(MirroredTopicRecord::sinceOffset).max().orElse(-1);
     GroupOffsets offsets = GroupOffsets.read(source, mirror, topics);
     Steps.both(
         () -> commit(mirror, offsets, GroupOffsets.read(services.local(), mirror, topics), reached),
@@ -214,7 +230,8 @@ final class Rounds {
             source,
             local,
             reached == null ? new GroupOffsets() : reached.offsets.within(reached.ends));
-    notes = changes.undecided().values().stream().limit(MAX_NOTES).toList();
+    notes = changes.leftovers().values().stream().limit(MAX_NOTES).toList();
+    conflicts = changes.conflicts().values().stream().limit(MAX_NOTES).toList();
     Steps.both(
         () -> {
           changes.local().commit(services.local(), services.host().tasks());

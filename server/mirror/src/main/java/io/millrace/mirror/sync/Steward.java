@@ -16,6 +16,7 @@ import io.millrace.mirror.remote.SourceSettings;
 import io.millrace.mirror.schemas.SchemaCopy;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.mirror.state.MirrorStore;
+import io.millrace.mirror.state.Steps;
 import io.millrace.mirror.state.TopicChange;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -92,7 +93,11 @@ public final class Steward {
   public ProbeMirrorResponse report() {
     return ProbeMirrorResponse.builder()
         .groupsAgeMs(rounds.ageMs())
-        .problems(problems.values().stream().flatMap(List::stream).toList())
+        .problems(
+            Stream.concat(
+                    problems.values().stream().flatMap(List::stream), rounds.conflicts().stream())
+                .toList())
+        .conflicts(rounds.conflicts())
         .notes(Stream.concat(notes.stream(), rounds.notes().stream()).toList())
         .build();
   }

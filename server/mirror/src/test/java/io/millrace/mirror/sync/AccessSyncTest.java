@@ -22,19 +22,22 @@ final class AccessSyncTest {
         AccessSync.enforceable(
             List.of(
                 acl("User:*", "pay", true),
-                acl("Role:interns", "pay", false),
+                acl("Group:interns", "pay", false),
+                acl("Group:known", "pay", false),
                 acl("Role:staff", "orders", true)),
+            "Group:known"::equals,
             notes);
 
     assertThat(kept)
         .containsExactly(
             acl("User:*", "pay", true),
             acl("User:*", "pay", false),
+            acl("Group:known", "pay", false),
             acl("User:(not copied)", "orders", false));
     assertThat(notes)
         .hasSize(2)
         .first()
         .asString()
-        .contains("Role:interns for 'pay' denies all users");
+        .contains("Group:interns for 'pay' denies all users");
   }
 }

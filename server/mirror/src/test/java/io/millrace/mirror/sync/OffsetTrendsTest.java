@@ -11,14 +11,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class OffsetTrendsTest {
   private static final TopicPartition NAME = new TopicPartition("t", 0);
 
-  /// `-` has no offset, `5m` has members, and `5u` never had any.
+  /// `-` has no offset, and `5m` has members.
   private static GroupOffsets offsets(String text) {
     GroupOffsets offsets = new GroupOffsets();
     if (!text.equals("-")) {
       offsets.put(
-          new Group("g", 1, false, text.endsWith("m"), text.endsWith("u")),
+          new Group("g", 1, false, text.endsWith("m"), false),
           NAME,
-          new Position(Long.parseLong(text.replaceAll("[mu]", "")), -1, null));
+          new Position(Long.parseLong(text.replace("m", "")), -1, null));
     }
     return offsets;
   }
@@ -47,8 +47,6 @@ final class OffsetTrendsTest {
     "a group that has started over at the source, -/9 2m/9, -/2",
     "a new steward that sees members, 2m/9, -/2",
     "a new steward that sees none, 2/9, -/-",
-    "a new steward that sees a mere copy, 2/9u, -/2",
-    "a consumer here that assigns partitions itself, 5/5u 5/7u 5/7u, 7/-",
     "a group that is new here, -/3m, 3/-",
     "progress after a write-back, 5/6m 6/7, 7/-",
     "a write-back that has failed, 5/5 5/7 5/7, 7/-",

@@ -3,6 +3,7 @@ package io.millrace.mirror.sync;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Tasks;
+import io.millrace.mirror.state.Steps;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
