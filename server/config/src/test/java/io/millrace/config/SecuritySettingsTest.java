@@ -154,11 +154,11 @@ class SecuritySettingsTest {
     }
 
     kerberos("service.name", "other", sasl -> sasl.own().toString());
-    kerberos("user.prefix", "other", sasl -> sasl.kerberos().map(KerberosSettings::userPrefix));
+    kerberos("user.prefix", "other", sasl -> sasl.kerberos().flatMap(KerberosSettings::userPrefix));
     kerberos(
         "principal.to.local.rules",
         "RULE:[1:$0]",
-        sasl -> sasl.kerberos().map(each -> each.service().rules().find("a@R", "R")));
+        sasl -> sasl.kerberos().flatMap(each -> each.service().rules().find("a@R", "R")));
   }
 
   private static void kerberos(String setting, String value, Function<SaslSettings, Object> field) {
