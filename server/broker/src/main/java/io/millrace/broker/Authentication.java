@@ -17,6 +17,7 @@ import io.millrace.listeners.login.TokenSecrets;
 import io.millrace.listeners.login.Users;
 import io.millrace.listeners.pages.WebSignOn;
 import io.millrace.listeners.pages.WebTokens;
+import io.millrace.listeners.request.Notices;
 import io.millrace.listeners.tunnel.Tunnels;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ImageDelta;
@@ -51,7 +52,7 @@ final class Authentication {
         new IdentitySources(
             node.host(),
             NodeCredentials.of(network.nodes()),
-            ExternalNames.of(node.config(), metadata, clock));
+            ExternalNames.of(node.config(), metadata, new Notices(clock)::log));
     this.webTokens =
         new WebTokens(
             new BearerTokens(clock, node.config().webIdentities().tokens(), sources), clock);

@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -100,10 +101,8 @@ final class GroupsEverywhereTest {
               byPermission.getFirst().keySet().stream()
                   .filter(
                       call ->
-                          byPermission
-                              .getFirst()
-                              .get(call)
-                              .equals(byPermission.getLast().get(call)))
+                          Objects.equals(
+                              byPermission.getFirst().get(call), byPermission.getLast().get(call)))
                   .map(call -> call.replaceFirst(" at \\d$", ""))
                   .distinct())
           .as("the calls whose sample gets the same answer with and without permission")

@@ -6,8 +6,6 @@ import io.millrace.config.Protocol;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.identity.ClaimMapping;
 import io.millrace.config.identity.KerberosSettings;
-import io.millrace.host.Clock;
-import io.millrace.listeners.request.Notices;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.security.sasl.LoginException;
@@ -17,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +27,7 @@ public final class ExternalNames {
   private static final Pattern OF_CERTIFICATE = Pattern.compile("(?is)(.*,)?CN=.*");
 
   private final CommittedMetadata metadata;
-  private final Notices notices;
+  private final BiConsumer<String, String> notices;
   private final Set<String> prefixes = new TreeSet<>();
   private final Set<String> configured = new HashSet<>();
   private final Set<String> ofNodes = new HashSet<>(List.of(Principal.ANONYMOUS.name()));
@@ -39,13 +38,21 @@ public final class ExternalNames {
   private List<String> certified = List.of();
 
   /// Knows only the stored users.
-  ExternalNames(CommittedMetadata metadata, Clock clock) {
-    this.metadata = metadata;
-    this.notices = new Notices(clock, LOG);
+  ExternalNames(CommittedMetadata metadata) {
+    this(metadata, (_, line) -> LOG.warn(line));
   }
 
-  public static ExternalNames of(BrokerConfig config, CommittedMetadata metadata, Clock clock) {
-    ExternalNames names = new ExternalNames(metadata, clock);
+  private ExternalNames(CommittedMetadata metadata, BiConsumer<String, String> notices) {
+    this.metadata = metadata;
+    this.notices = notices;
+  }
+
+  /// Knows all sources of a node.
+  ///
+  /// @param notices logs a line about a user, with a rate limit
+  public static ExternalNames of(
+      BrokerConfig config, CommittedMetadata metadata, BiConsumer<String, String> notices) {
+    ExternalNames names = new ExternalNames(metadata, notices);
     for (SaslSettings sasl : config.sasl()) {
       names.configured.addAll(sasl.users().passwords(true).keySet());
       sasl.kerberos().ifPresent(names.kerberos::add);
@@ -96,7 +103,7 @@ public final class ExternalNames {
           || hasOtherPrefix(user, prefix)) {
         throw new LoginException(message);
       }
-      notices.log(user, "Accepted a token although " + message);
+      notices.accept(user, "Accepted a token although " + message);
     }
     return user;
   }

@@ -67,7 +67,7 @@ public final class ListenerAuthenticator {
         metadata,
         secrets,
         random(host.entropy()),
-        new IdentitySources(host, NodeCredentials.NONE, new ExternalNames(metadata, host.clock())));
+        new IdentitySources(host, NodeCredentials.NONE, new ExternalNames(metadata)));
   }
 
   /// @param metadata has the users of the cluster

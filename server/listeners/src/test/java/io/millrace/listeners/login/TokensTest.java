@@ -79,7 +79,7 @@ class TokensTest {
                   30,
                   false,
                   Optional.empty()),
-              new ExternalNames(() -> ClusterImage.EMPTY, host.clock()));
+              new ExternalNames(() -> ClusterImage.EMPTY));
       simulation.run(
           host,
           "logins",
