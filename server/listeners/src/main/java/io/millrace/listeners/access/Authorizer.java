@@ -2,6 +2,7 @@ package io.millrace.listeners.access;
 
 import io.millrace.host.Clock;
 import io.millrace.listeners.login.Principal;
+import io.millrace.listeners.login.RecentAllows;
 import io.millrace.listeners.request.Caller;
 import io.millrace.listeners.request.Notices;
 import io.millrace.metadata.Acl;
@@ -36,6 +37,17 @@ public final class Authorizer {
   private record Arranged(Acls rules, AclIndex index) {
     Arranged(Acls rules) {
       this(rules, new AclIndex(rules.byId().values()));
+    }
+  }
+
+  private volatile Version version = new Version(ClusterImage.EMPTY);
+
+  /// A state of all metadata that a decision depends on.
+  ///
+  /// @param stamp stands for it in [RecentAllows], so that idle connections keep no old metadata
+  private record Version(Acls rules, Memberships memberships, Object stamp) {
+    Version(ClusterImage image) {
+      this(image.accessRules(), image.memberships(), new Object());
     }
   }
 
@@ -80,12 +92,13 @@ public final class Authorizer {
 
   /// Returns the permissions of a request's sender.
   public Permissions of(Caller caller) {
-    return of(caller.principal(), caller.address().host());
+    return new Permissions(
+        this, caller.principal(), caller.address().host(), caller.authentication().recentAllows());
   }
 
   /// Returns the permissions of a user who connects from `host`.
   public Permissions of(Principal principal, String host) {
-    return new Permissions(this, principal, host);
+    return new Permissions(this, principal, host, new RecentAllows());
   }
 
   /// Returns the principal by which a user has all permissions.
@@ -116,6 +129,35 @@ public final class Authorizer {
   /// The group whose ACL has decided, as `Group:ops`.
   private static Optional<String> decidingGroup(AclIndex.Found found) {
     return found.deciding().filter(Acl::isForGroup).map(Acl::principal);
+  }
+
+  /// Like [#allows], and remembers an allow for the sender's connection.
+  boolean decide(Permissions of, Operation operation, ResourceType type, String name) {
+    if (of.principal().hasNodeRights()) {
+      return true;
+    }
+    // The stamp is taken first, so that a change during the decision outdates it.
+    Object stamp = stamp();
+    var question = new RecentAllows.Question(operation.id(), type.id(), name);
+    if (of.recent().contains(stamp, of.principal(), of.host(), question)) {
+      return true;
+    }
+    boolean isAllowed = allows(of.principal(), of.host(), operation, type, name);
+    if (isAllowed) {
+      of.recent().add(stamp, of.principal(), of.host(), question);
+    }
+    return isAllowed;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // unchanged parts of an image are the same objects
+  private Object stamp() {
+    ClusterImage now = metadata.committed();
+    Version known = version;
+    if (known.rules() != now.accessRules() || known.memberships() != now.memberships()) {
+      known = new Version(now);
+      version = known;
+    }
+    return known.stamp();
   }
 
   boolean allows(

@@ -1,14 +1,17 @@
 package io.millrace.listeners.access;
 
 import io.millrace.listeners.login.Principal;
+import io.millrace.listeners.login.RecentAllows;
 
 /// The permissions of the sender of one request.
 ///
 /// @param host the address of the sender
-public record Permissions(Authorizer authorizer, Principal principal, String host) {
+/// @param recent those of its connection
+public record Permissions(
+    Authorizer authorizer, Principal principal, String host, RecentAllows recent) {
   /// Whether the operation is allowed. Logs a denial.
   public boolean authorize(Operation operation, ResourceType type, String name) {
-    boolean isAllowed = allows(operation, type, name);
+    boolean isAllowed = authorizer.decide(this, operation, type, name);
     if (isAllowed) {
       authorizer.noteAllowed(principal, host, operation, type, name);
     } else {

@@ -23,6 +23,8 @@ public final class AuthenticationSession {
   /// Null for connections within this process.
   private final @Nullable ListenerAuthenticator logins;
 
+  private final RecentAllows allows = new RecentAllows();
+
   private @Nullable Attempt attempt;
 
   /// Whether the messages of the current exchange come without headers.
@@ -89,6 +91,10 @@ public final class AuthenticationSession {
 
   public Principal principal() {
     return principal;
+  }
+
+  public RecentAllows recentAllows() {
+    return allows;
   }
 
   /// Makes the connection that of a user from now on. Returns false if it is one already.

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.listeners.access;
+
+import org.jspecify.annotations.NullMarked;
