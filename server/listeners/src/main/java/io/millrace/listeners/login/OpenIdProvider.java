@@ -122,6 +122,10 @@ public final class OpenIdProvider {
         || !after.user.principal().name().equals(before.user.principal().name())) {
       throw new LoginException("the provider now names another user");
     }
+    // Some providers leave the claim out of refreshed tokens, which would lift the groups' denies.
+    if (after.user.principal().groups().isEmpty() && !before.user.principal().groups().isEmpty()) {
+      throw new LoginException("the provider no longer sends any groups");
+    }
     return after;
   }
 

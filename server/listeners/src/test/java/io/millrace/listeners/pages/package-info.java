@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.listeners.pages;
+
+import org.jspecify.annotations.NullMarked;
