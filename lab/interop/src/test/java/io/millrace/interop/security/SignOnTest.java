@@ -180,17 +180,15 @@ final class SignOnTest {
 
   @Test
   void anIdTokenIsNoAccessToken() throws Exception {
-    assertThat(
-            web.get(
-                "/topics",
-                "Authorization",
-                "Bearer " + issuer.token(Map.of("sub", "ann", "aud", "any"))))
-        .startsWith("200");
-    assertThat(
-            web.get(
-                "/topics",
-                "Authorization",
-                "Bearer " + issuer.token(Map.of("sub", "ann", "aud", "console"))))
-        .startsWith("401");
+    List<String> both = List.of("console", "any");
+
+    assertThat(withBearer(Map.of("sub", "ann", "aud", "any"))).startsWith("200");
+    assertThat(withBearer(Map.of("sub", "ann", "aud", both, "azp", "job"))).startsWith("200");
+    assertThat(withBearer(Map.of("sub", "ann", "aud", "console"))).startsWith("401");
+    assertThat(withBearer(Map.of("sub", "ann", "aud", both, "azp", "console"))).startsWith("401");
+  }
+
+  private static String withBearer(Map<String, ?> claims) throws Exception {
+    return web.get("/topics", "Authorization", "Bearer " + issuer.token(claims));
   }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jose4j.json.JsonUtil;
 import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +34,14 @@ record ClaimReader(Host host, ClaimMapping mapping, TlsSettings tls, ExternalNam
       if (claim.path().find(claims) instanceof String name && !name.isBlank()) {
         boolean isAsInKafka = isAtListener && mapping.groups().isEmpty();
         if (!isAsInKafka
-            && claim.path().text().equals("email")
+            && claim.path().beginsIn(Set.of("email"))
             && !"true".equals(String.valueOf(claims.get("email_verified")))) {
           throw new LoginException(
               "the provider has not verified the address " + name + " (email_verified)");
+        }
+        // Kafka trims a name, by which two users of the provider can become one.
+        if (!isAsInKafka && !name.equals(name.trim())) {
+          throw new LoginException("the name '" + name + "' begins or ends with a space");
         }
         String user = names.ofToken(name.trim(), claim.prefix(), isAsInKafka);
         return Principal.user(
@@ -59,7 +64,10 @@ record ClaimReader(Host host, ClaimMapping mapping, TlsSettings tls, ExternalNam
     List<?> items =
         switch (value) {
           case null -> List.of();
-          case String text -> List.of(text.split(Pattern.quote(mapping.delimiter()), -1));
+          case String text ->
+              Stream.of(text.split(Pattern.quote(mapping.delimiter()), -1))
+                  .map(String::strip)
+                  .toList();
           case List<?> list -> list;
           default -> List.of(value);
         };
@@ -73,7 +81,7 @@ record ClaimReader(Host host, ClaimMapping mapping, TlsSettings tls, ExternalNam
               .formatted(path, user, Memberships.MAX_GROUPS, Memberships.MAX_NAME_CHARS));
     }
     return items.stream()
-        .map(each -> each.toString().strip())
+        .map(Object::toString)
         .filter(name -> !name.isEmpty())
         .map(name -> mapping.groupPrefix() + name)
         .toList();

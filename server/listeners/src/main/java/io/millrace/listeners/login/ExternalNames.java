@@ -129,7 +129,10 @@ public final class ExternalNames {
     } else if (hasOtherPrefix(user, prefix)) {
       return Optional.of("another provider");
     } else if (prefix.isPresent()) {
-      return Optional.empty();
+      // An empty prefix shares the names of people, and not those of the nodes' certificates.
+      return certified.contains("User:" + user) && OF_CERTIFICATE.matcher(user).matches()
+          ? Optional.of("a super user's certificate, which may be a node's")
+          : Optional.empty();
     } else if (configured.contains(user) || !metadata.committed().passwords().of(user).isEmpty()) {
       return Optional.of("a user with a password");
     }

@@ -59,10 +59,15 @@ final class OAuthVerifier {
               .setSkipSignatureVerification()
               .build()
               .processToClaims(token);
-      return (settings.issuer().isEmpty() || settings.issuer().get().equals(unverified.getIssuer()))
+      // The typed accessors print a malformed value, and a deep one overflows the stack.
+      Object issuer = unverified.getClaimValue("iss");
+      Object audience = unverified.getClaimValue("aud");
+      List<?> audiences =
+          audience instanceof List<?> list ? list : Collections.singletonList(audience);
+      return settings.issuer().map(expected -> expected.equals(issuer)).orElse(true)
           && (settings.audiences().isEmpty()
-              || !Collections.disjoint(settings.audiences(), unverified.getAudience()));
-    } catch (InvalidJwtException | MalformedClaimException e) {
+              || settings.audiences().stream().anyMatch(audiences::contains));
+    } catch (InvalidJwtException e) {
       return false;
     }
   }
@@ -74,7 +79,7 @@ final class OAuthVerifier {
     JwtClaims claims = claims(token);
     try {
       if (settings.consoleClient().isPresent()
-          && claims.getAudience().equals(List.of(settings.consoleClient().get()))) {
+          && isIdToken(claims, settings.consoleClient().get())) {
         throw new LoginException("an ID token of the console in place of an access token");
       }
       if (settings.checksType()
@@ -91,6 +96,14 @@ final class OAuthVerifier {
     } catch (IOException e) {
       throw LoginException.temporary("the groups of a token cannot be read: " + e.getMessage());
     }
+  }
+
+  /// An ID token with several audiences names its client in `azp`. An access token of another
+  /// client may have the console among its audiences, as Keycloak's do.
+  private static boolean isIdToken(JwtClaims claims, String client) throws MalformedClaimException {
+    List<String> audiences = claims.getAudience();
+    return audiences.contains(client)
+        && (audiences.size() == 1 || client.equals(claims.getClaimValue("azp")));
   }
 
   /// Returns the user of verified claims. See [ClaimReader#read].
