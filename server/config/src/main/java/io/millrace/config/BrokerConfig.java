@@ -74,8 +74,10 @@ public record BrokerConfig(
         .toList();
   }
 
-  /// Whether users can get groups from tokens.
+  /// Whether tokens are accepted, and all of them bring their groups. Only then does a deny for a
+  /// group that comes from another cluster reach its members here.
   public boolean hasGroupClaims() {
-    return claimMappings().stream().anyMatch(each -> each.groups().isPresent());
+    List<ClaimMapping> mappings = claimMappings();
+    return !mappings.isEmpty() && mappings.stream().allMatch(each -> each.groups().isPresent());
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.config.identity.ClaimPath;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,40 @@ final class IdentitySettingsTest {
         JAAS + "oauth.check.issuer=ture; | must be true or false"
       })
   void whatWouldProtectLessThanItSaysIsRefused(String setting, String reason) {
+    assertThatThrownBy(() -> config(setting)).hasMessageContaining(reason);
+  }
+
+  @Test
+  void noListenerTakesTheSameUsersWithoutTheirGroups() {
+    String groups = "listener.name.sasl_plaintext.sasl.oauthbearer.groups.claim.name=groups";
+    String http = "http.bearer.tokens=own";
+
+    assertThatThrownBy(() -> config(groups, http)).hasMessageContaining("and none at another");
+    assertThat(config(groups).hasGroupClaims()).isTrue();
+    assertThat(
+            config(groups, http, "listener.name.sasl_plaintext.sasl.oauthbearer.user.prefix=a/")
+                .hasGroupClaims())
+        .isFalse();
+  }
+
+  @Test
+  void kerberosSharesTheNamesOfTokensWithGroupsOnlyOnRequest() {
+    String both = "sasl.enabled.mechanisms=OAUTHBEARER,GSSAPI";
+    String login =
+        "listener.name.sasl_plaintext.gssapi.sasl.jaas.config=Krb5LoginModule required useKeyTab=true principal=\"kafka/a@R\";";
+    String groups = "sasl.oauthbearer.groups.claim.name=groups";
+
+    assertThat(config(both, login).sasl()).isNotEmpty();
+    assertThatThrownBy(() -> config(both, login, groups)).hasMessageContaining("only tokens bring");
+    assertThat(config(both, login, groups, "sasl.kerberos.user.prefix=").sasl()).isNotEmpty();
+  }
+
+  @Test
+  void theGroupsOfSingleSignOnDoNotStandForThoseOfTokens() {
+    assertThat(config().hasGroupClaims()).isFalse();
+  }
+
+  private static BrokerConfig config(String... settings) {
     ServerProperties.Builder builder =
         ServerProperties.builder()
             .addFile(
@@ -45,11 +80,10 @@ final class IdentitySettingsTest {
     console.sso.client.id=console
     """);
 
-    assertThatThrownBy(
-            () ->
-                BrokerConfig.of(
-                    builder.set(setting).build(), new Machine(() -> "host", _ -> false, 1 << 28)))
-        .hasMessageContaining(reason);
+    for (String setting : settings) {
+      builder = builder.set(setting);
+    }
+    return BrokerConfig.of(builder.build(), new Machine(() -> "host", _ -> false, 1 << 28));
   }
 
   @ParameterizedTest

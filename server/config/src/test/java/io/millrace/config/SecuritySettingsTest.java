@@ -54,6 +54,7 @@ class SecuritySettingsTest {
           Map.entry("sasl.oauthbearer.jwks.endpoint.url", "file:/keys"),
           Map.entry("sasl.oauthbearer.expected.issuer", "issuer"),
           Map.entry("sasl.oauthbearer.expected.audience", "audience"),
+          Map.entry("sasl.oauthbearer.groups.claim.name", "groups"),
           Map.entry("ssl.keystore.key", "key"),
           Map.entry("ssl.truststore.certificates", "authority"));
 

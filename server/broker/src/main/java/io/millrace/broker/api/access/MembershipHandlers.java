@@ -76,7 +76,8 @@ final class MembershipHandlers {
                           .build());
       return new Reply.Now(
           DescribeMembershipsResponse.builder()
-              .hasClaims(config.hasGroupClaims())
+              .hasClaims(
+                  config.claimMappings().stream().anyMatch(each -> each.groups().isPresent()))
               .users(users.toList())
               .build());
     }
