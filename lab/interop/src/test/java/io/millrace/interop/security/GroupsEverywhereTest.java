@@ -18,11 +18,17 @@ import io.millrace.host.jdk.JdkHost;
 import io.millrace.interop.Web;
 import io.millrace.nodes.NodeProcess;
 import io.millrace.ops.acl.AclSyntax;
+import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.AlterClientQuotasRequest;
+import io.millrace.protocol.message.AlterUserScramCredentialsRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ApiVersionsRequest;
 import io.millrace.protocol.message.ApiVersionsResponse;
+import io.millrace.protocol.message.DeleteTopicsRequest;
 import io.millrace.protocol.message.DescribeCallerRequest;
+import io.millrace.protocol.message.SchemaRegistryRequest;
+import io.millrace.protocol.message.WriteTxnMarkersRequest;
 import io.millrace.registry.RegistryApi;
 import io.millrace.rest.RestApi;
 import io.millrace.schema.Registry;
@@ -41,6 +47,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -62,13 +71,21 @@ final class GroupsEverywhereTest {
   private static final String TOPIC = "guarded";
   private static final Pattern REFUSAL =
       Pattern.compile(
-          "rrorCode=(29|30|31|53|65)\\b|\\w+_AUTHORIZATION_FAILED|^40[13]|User:ann needs");
+          "rrorCode=(29|30|31|53|65)\\b|\\w+_AUTHORIZATION_FAILED|^40[13]|status=403|\"isRefused\":true|(?<=User:ann\\d) needs");
   private static final String QUERY =
-      "?topic=guarded&group=workers&subject=guarded-value&user=bob&operation=read&resource=topic:other&key=k&node=1&level=NONE&before=0&name=retention.ms&wait=0&limit=1&partition=0&partitions=3";
+      "?topic=guarded&group=workers&subject=guarded-value&user=bob&operation=read&resource=topic:other&key=k&node=1&level=NONE&before=0&name=retention.ms&wait=0&limit=1&partition=0&partitions=3&kind=node";
 
   @AutoClose private final TestIssuer issuer = new TestIssuer();
   @AutoClose private final SecuredNodes nodes;
   private final Host host = JdkHost.brief((_, e) -> e.printStackTrace());
+  private int rounds;
+
+  /// Whom the deciding ACLs name.
+  private enum Holder {
+    USER,
+    CLAIMED_GROUP,
+    STORED_GROUP
+  }
 
   GroupsEverywhereTest(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
     nodes = new SecuredNodes(folder, 3, SecuredNodes.withTokens(issuer));
@@ -84,15 +101,12 @@ final class GroupsEverywhereTest {
       }
       List<Map<String, String>> byPermission = new ArrayList<>();
       for (boolean isAllowed : List.of(false, true)) {
-        Map<String, String> expected = answers(admin, "User:ann", isAllowed, List.of());
-        assertThat(answers(admin, "Group:team", isAllowed, List.of("other", "team")).entrySet())
-            .as("a claimed group")
-            .containsAll(expected.entrySet());
-        admin.admin().users().join("ann", List.of("team"));
-        assertThat(answers(admin, "Group:team", isAllowed, List.of()).entrySet())
-            .as("a stored group")
-            .containsAll(expected.entrySet());
-        admin.admin().users().leave("ann", List.of("team"));
+        Map<String, String> expected = answers(admin, Holder.USER, isAllowed);
+        for (Holder group : List.of(Holder.CLAIMED_GROUP, Holder.STORED_GROUP)) {
+          assertThat(answers(admin, group, isAllowed).entrySet())
+              .as("%s, allowed: %s", group, isAllowed)
+              .containsAll(expected.entrySet());
+        }
         byPermission.add(expected);
       }
       assertThat(byPermission.getLast().values())
@@ -111,18 +125,32 @@ final class GroupsEverywhereTest {
   }
 
   /// A deny stands beside an allow for the user, so that a lost group opens the door.
-  private Map<String, String> answers(
-      Client admin, String principal, boolean isAllowed, List<String> claimed) throws Exception {
-    admin.admin().accessRules().remove(admin.admin().accessRules().list());
-    admin.admin().accessRules().add(AclSyntax.acls(principal, "all", EVERYTHING, "*", isAllowed));
-    admin
-        .admin()
-        .accessRules()
-        .add(AclSyntax.acls(isAllowed ? principal : "ann", "all", EVERYTHING, "*", true));
-    String token = issuer.token(Map.of("sub", "ann", "groups", claimed));
+  private Map<String, String> answers(Client admin, Holder holder, boolean isAllowed)
+      throws Exception {
+    // A node keeps a client for each user of HTTP, which would remember topics of the last round.
+    String user = "ann" + rounds++;
+    String principal = holder == Holder.USER ? user : "Group:team";
+    var acls = admin.admin().accessRules();
+    acls.remove(acls.list());
+    acls.add(AclSyntax.acls(principal, "all", EVERYTHING, "*", isAllowed));
+    acls.add(AclSyntax.acls(isAllowed ? principal : user, "all", EVERYTHING, "*", true));
+    if (holder == Holder.STORED_GROUP) {
+      admin.admin().users().join(user, List.of("team"));
+    }
+    String token =
+        issuer.token(
+            Map.of("sub", user, "groups", holder == Holder.CLAIMED_GROUP ? "other,team" : "other"));
     Map<String, String> answers = new TreeMap<>();
-    for (NodeProcess node : nodes.cluster.nodes()) {
-      askApis(node, token, admin.describe(TOPIC).id(), answers);
+    Uuid topic = admin.describe(TOPIC).id();
+    // Some APIs wait for seconds.
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Future<Map<String, String>>> asked =
+          nodes.cluster.nodes().stream()
+              .map(node -> threads.submit(() -> askApis(node, token, topic)))
+              .toList();
+      for (Future<Map<String, String>> each : asked) {
+        answers.putAll(each.get());
+      }
     }
     for (NodeProcess node : nodes.cluster.nodes()) {
       askRoutes(admin, node.id(), token, answers);
@@ -130,8 +158,9 @@ final class GroupsEverywhereTest {
     return answers;
   }
 
-  private void askApis(NodeProcess node, String token, Uuid topic, Map<String, String> answers)
+  private Map<String, String> askApis(NodeProcess node, String token, Uuid topic)
       throws IOException {
+    Map<String, String> answers = new TreeMap<>();
     Net.Endpoint address = Net.Endpoint.parse(node.bootstrap());
     Deadline deadline = host.clock().deadlineIn(Duration.ofMinutes(3));
     try (ConnectionPool pool =
@@ -161,16 +190,54 @@ final class GroupsEverywhereTest {
         try (ApiConnection connection = pool.connect(address, deadline)) {
           String answer =
               connection
-                  .call(
-                      api,
-                      each.maxVersion(),
-                      ValidRequests.sample(api, each.maxVersion(), TOPIC, topic),
-                      deadline)
+                  .call(api, each.maxVersion(), sample(api, each.maxVersion(), topic), deadline)
                   .toString();
           answers.put(api + " at " + node.id(), outcome(answer, false));
         }
       }
     }
+    return answers;
+  }
+
+  /// The usual samples of some APIs name nothing that an ACL could protect.
+  private static ApiMessage sample(ApiKey api, short version, Uuid topic) {
+    return switch (api) {
+      case DELETE_TOPICS ->
+          DeleteTopicsRequest.builder()
+              .topics(
+                  List.of(DeleteTopicsRequest.DeleteTopicState.builder().name("absent").build()))
+              .timeoutMs(30_000)
+              .build();
+      case ALTER_CLIENT_QUOTAS ->
+          AlterClientQuotasRequest.builder()
+              .entries(List.of(AlterClientQuotasRequest.EntryData.builder().build()))
+              .build();
+      case ALTER_USER_SCRAM_CREDENTIALS ->
+          AlterUserScramCredentialsRequest.builder()
+              .deletions(
+                  List.of(
+                      AlterUserScramCredentialsRequest.ScramCredentialDeletion.builder()
+                          .name("absent")
+                          .build()))
+              .build();
+      case WRITE_TXN_MARKERS -> {
+        var absent =
+            WriteTxnMarkersRequest.WritableTxnMarkerTopic.builder()
+                .name("absent")
+                .partitionIndexes(List.of(0))
+                .build();
+        yield WriteTxnMarkersRequest.builder()
+            .markers(
+                List.of(
+                    WriteTxnMarkersRequest.WritableTxnMarker.builder()
+                        .topics(List.of(absent))
+                        .build()))
+            .build();
+      }
+      case SCHEMA_REGISTRY ->
+          SchemaRegistryRequest.builder().method("DELETE").target("/subjects/absent").build();
+      default -> ValidRequests.sample(api, version, TOPIC, topic);
+    };
   }
 
   private void askRoutes(Client admin, int node, String token, Map<String, String> answers)
@@ -178,31 +245,24 @@ final class GroupsEverywhereTest {
     Web web = nodes.webs.get(node - 1);
     String[] headers = {"Authorization", "Bearer " + token, "X-Millrace-Console", "1"};
     String cluster = Web.find("'cluster_id':'([^']+)", web.get("/v3/clusters", headers));
+    int schema = register(admin);
     for (String route :
         Stream.of(List.of("GET /metrics"), RestApi.routes(), RegistryApi.routes(), Console.routes())
             .flatMap(List::stream)
             .toList()) {
-      // Earlier routes delete it.
-      int schema =
-          ClusterRegistry.of(admin)
-              .register("guarded-value", Registry.request(SchemaType.AVRO, "\"int\"", List.of()));
       String[] parts = route.split(" ", 2);
       String path =
           parts[1]
               .replace("{topic}", TOPIC)
               .replace("{subject}", "guarded-value")
               .replace("{cluster}", cluster)
-              .replace("{group}", "workers")
+              .replace("{group}", "queue")
               .replace("{version}", "latest")
               .replace("{id}", "" + schema)
               .replace("{guid}", UUID.nameUUIDFromBytes(new byte[0]).toString())
               .replaceAll("\\{\\w+}", "0");
-      String query =
-          route.endsWith("delete-topic")
-              ? "?topic=absent"
-              : QUERY + "&to=" + (route.endsWith("seek") ? "start" : "absent");
       var request =
-          web.request(path + query, headers)
+          web.request(path + query(route), headers)
               .header("Content-Type", "application/vnd.kafka.json.v2+json")
               .method(
                   parts[0],
@@ -218,7 +278,26 @@ final class GroupsEverywhereTest {
                 response.statusCode() + " " + text,
                 route.matches("GET (/api)?/(topics|subjects|schemas)")));
       }
+      if (route.matches("DELETE /subjects.*|.*/delete-schema")) {
+        schema = register(admin);
+      }
     }
+  }
+
+  private static int register(Client admin) throws IOException {
+    return ClusterRegistry.of(admin)
+        .register("guarded-value", Registry.request(SchemaType.AVRO, "\"int\"", List.of()));
+  }
+
+  private static String query(String route) {
+    if (route.endsWith("/receive")) {
+      return "?topic=guarded";
+    } else if (route.matches(".*/(delete-topic|move)")) {
+      return "?topic=absent&partition=0&to=1";
+    } else if (route.matches("\\w+ /(topics|queues)/.*")) {
+      return ""; // These refuse parameters that they do not know.
+    }
+    return QUERY + "&to=" + (route.endsWith("seek") ? "start" : "absent");
   }
 
   private static String body(String route) {
@@ -226,6 +305,8 @@ final class GroupsEverywhereTest {
       return "{'value':{'type':'STRING','data':'v'}}";
     } else if (route.matches(".*/(records|send)")) {
       return "{'value':1}";
+    } else if (route.endsWith("/acknowledge")) {
+      return "{'accept':['guarded:0:0:AAAAAAAAAAAAAAAAAAAAAQ']}";
     } else if (route.contains("/topics/")) {
       return "{'records':[{'value':1}]}";
     }
@@ -245,9 +326,16 @@ final class GroupsEverywhereTest {
         + (isList && answer.contains(TOPIC) ? " listed" : "");
   }
 
-  /// These need no permission, hide what the user may not see, or have a sample that names nothing.
+  /// These need no permission, only hide what the user may not see, or name nothing that exists. A
+  /// new API or route needs a sample that is refused, or a place here.
   private static final String UNGUARDED =
       """
-    API_VERSIONS
+    API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE, DESCRIBE_CALLER, DESCRIBE_CLUSTER,
+    CREATE_DELEGATION_TOKEN, DESCRIBE_DELEGATION_TOKEN, EXPIRE_DELEGATION_TOKEN,
+    RENEW_DELEGATION_TOKEN, LIST_DELETED_TOPICS, LIST_GROUPS, LIST_TRANSACTIONS,
+    GET /api/deleted-topics, GET /api/deletion, GET /api/groups, GET /api/lacking, GET /api/nodes,
+    GET /api/whoami, POST /api/undelete-topic, GET /brokers, GET /v3/clusters, GET /config,
+    GET /contexts, GET /mode, GET /schemas/types, GET /schemas/guids/{guid},
+    GET /schemas/guids/{guid}/ids
     """;
 }

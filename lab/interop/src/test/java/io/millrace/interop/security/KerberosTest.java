@@ -7,6 +7,7 @@ import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.Shell;
+import io.millrace.interop.Web;
 import io.millrace.nodes.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,11 +46,16 @@ final class KerberosTest {
     return "-Djava.security.krb5.conf=" + folder.resolve("krb5.conf");
   }
 
+  /// The first node has only the modules of the archive's runtime.
   private static void launch(NodeProcess node) throws IOException {
+    String assemble = Files.readString(Repository.find().root().resolve("build/archive/assemble"));
+    String modules =
+        node.id() == 1 ? "--limit-modules=" + Web.find("MODULES=(\\S+)", assemble) : "";
     node.launch(
         Map.of(
             "MILLRACE_JAVA_OPTS",
-            "-XX:TieredStopAtLevel=1 "
+            modules
+                + " -XX:TieredStopAtLevel=1 "
                 + realm()
                 + " -Djava.security.auth.login.config="
                 + folder.resolve("jaas")));
@@ -98,11 +104,12 @@ final class KerberosTest {
       node.awaitReady();
     }
     first = nodes.cluster.node(1).bootstrap();
+    // The topic comes last, so that a node that knows it has the ACLs.
     for (String command :
         List.of(
-            "topic create orders -p 3 -r 3",
             "user join ann staff",
-            "acl add Group:staff all 'topic:*' 'group:*'")) {
+            "acl add Group:staff all 'topic:*' 'group:*'",
+            "topic create orders -p 3 -r 3")) {
       var _ = millrace(command, "admin").good();
     }
   }

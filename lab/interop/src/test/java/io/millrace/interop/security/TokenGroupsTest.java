@@ -24,11 +24,13 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.flink.avro.registry.confluent.shaded.io.confluent.kafka.schemaregistry.avro.AvroSchema;
 import org.apache.flink.avro.registry.confluent.shaded.io.confluent.kafka.schemaregistry.client.CachedSchemaRegistryClient;
@@ -135,6 +137,15 @@ final class TokenGroupsTest {
     assertThat(get("/topics/pay/records", token("staff, interns"))).startsWith("403");
     assertThat(get("/api/whoami", token("admins", "name", "")))
         .contains("'user':'client-7'", "Group:admins is a super user");
+  }
+
+  @Test
+  void theMostGroupsFitIntoAHeaderAndTheLastOneCounts() throws Exception {
+    List<String> groups = new ArrayList<>(List.of("staff"));
+    IntStream.range(0, 998).forEach(i -> groups.add(new UUID(i, i).toString()));
+    assertThat(get("/topics/pay/records", token(groups))).startsWith("200");
+    groups.add("interns");
+    assertThat(get("/topics/pay/records", token(groups))).startsWith("403");
   }
 
   @Test
