@@ -255,6 +255,14 @@ final class AdministrationWithKafkaTest {
     await(() -> admin.users().list().getOrDefault("ann", List.of()).size() == 2);
     admin.users().delete("ann");
     await(() -> !admin.users().list().containsKey("ann"));
+    assertThat(admin.users().groups()).isEmpty();
+    for (Runnable call :
+        List.<Runnable>of(
+            () -> admin.users().join("ann", List.of("ops")),
+            () -> admin.users().leave("ann", List.of("ops")),
+            () -> assertThat(admin.users().whoAmI()).isNull())) {
+      assertThatThrownBy(call::run).isInstanceOf(ClientException.Refused.class);
+    }
     var rule =
         new AccessRule(
             "User:ann",

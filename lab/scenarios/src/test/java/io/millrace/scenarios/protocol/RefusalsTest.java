@@ -94,6 +94,7 @@ final class RefusalsTest {
           ApiKey.API_VERSIONS,
           ApiKey.SASL_HANDSHAKE,
           ApiKey.SASL_AUTHENTICATE,
+          ApiKey.DESCRIBE_CALLER,
           ApiKey.DESCRIBE_CLUSTER,
           ApiKey.LIST_GROUPS,
           ApiKey.LIST_DELETED_TOPICS,
