@@ -1,6 +1,7 @@
 package io.millrace.metadata.log;
 
 import io.millrace.host.Host;
+import io.millrace.metadata.Acl;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
@@ -239,7 +240,15 @@ public final class KafkaMetadata implements MetadataLog.Follower {
                     }
                   });
             });
-    image.accessRules().byId().values().forEach(rule -> rule.warning().ifPresent(lines::add));
+    for (Acl rule : image.accessRules().byId().values()) {
+      if (rule.isForGroup() && rule.obstacle().isEmpty()) {
+        // Its members were known to a plug-in, and are not in Kafka's metadata.
+        lines.add(
+            "An ACL of %s for '%s' matches no client until the group has members: see docs/identity.md"
+                .formatted(rule.principal(), rule.resourceName()));
+      }
+      rule.warning().ifPresent(lines::add);
+    }
     return lines;
   }
 
