@@ -50,6 +50,14 @@ public sealed interface HostedPartition permits LedPartition, FollowedPartition 
         : log().endOffsetForEpoch(epoch);
   }
 
+  /// Where a leader epoch ends, for a follower. A mirrored leader begins no epoch of its own, so it
+  /// knows none while its log is empty. As for any leader, older epochs then end where it starts.
+  default EpochEndOffset endOfEpochForReplica(int epoch) {
+    return isMirrored() && log().latestEpoch() < 0
+        ? new EpochEndOffset(epoch, log().logEndOffset())
+        : log().endOffsetForEpoch(epoch);
+  }
+
   default TopicPartition name() {
     return log().partition();
   }

@@ -423,7 +423,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     }
     EpochEndOffset end =
         session.reader().isReplica()
-            ? current.log().endOffsetForEpoch(position.lastFetchedEpoch())
+            ? current.endOfEpochForReplica(position.lastFetchedEpoch())
             : current.endOfEpoch(position.lastFetchedEpoch());
     boolean diverges =
         end.leaderEpoch() < position.lastFetchedEpoch() || end.endOffset() < position.fetchOffset();

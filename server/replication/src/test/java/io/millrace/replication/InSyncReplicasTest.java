@@ -349,6 +349,30 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
         });
   }
 
+  /// The leader has restarted its log where the store ends, and begins no epoch of its own.
+  @Test
+  void aMirroredLeaderWithoutEpochsAcceptsAReplicaUpToItsEnd() {
+    logs.run(
+        () -> {
+          Replica replica = new Replica(logs.log(0, Durability.REPLICATED));
+          replica.resetTo(5);
+          replica.setMirrored(true, -1);
+          LedPartition led =
+              new LedPartition(replica, registration(0, 1), context(Duration.ofSeconds(10)), 1);
+          FetchSession session = session(led, FetchReader.replica(1, 101));
+          PartitionKey key = PartitionKey.byId(SimulatedLogs.TOPIC_ID, 0);
+          FetchLimits limits = new FetchLimits(IsolationLevel.READ_UNCOMMITTED, 1, 1000, false);
+          session.update(Map.of(key, new FetchPosition(6, 1000, EPOCH, 0, 0)), List.of());
+          assertThat(session.await(limits, Deadline.NEVER, () -> false))
+              .extracting(FetchedPartition::divergingEpoch)
+              .containsExactly(Optional.of(new EpochEndOffset(0, 5)));
+          session.update(Map.of(key, new FetchPosition(5, 1000, EPOCH, 0, 0)), List.of());
+          assertThat(session.await(limits, Deadline.NEVER, () -> false))
+              .extracting(FetchedPartition::divergingEpoch)
+              .containsExactly(Optional.empty());
+        });
+  }
+
   /// The consumer has read from the next leader, which this one does not know about.
   @Test
   void aConsumerThatIsFurtherThanALeaderOutOfTouchIsSentAway() {
