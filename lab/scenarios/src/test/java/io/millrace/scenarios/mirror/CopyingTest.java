@@ -12,9 +12,14 @@ import io.millrace.client.internal.access.Machinery;
 import io.millrace.metadata.Acl;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.config.BrokerConfigs;
+import io.millrace.metadata.config.Config;
+import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.mirror.Mirrors;
+import io.millrace.mirror.state.ChangeMirrors;
 import io.millrace.ops.acl.AclSyntax;
 import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AlterClientQuotasRequest;
 import io.millrace.protocol.message.AlterClientQuotasResponse;
 import io.millrace.protocol.message.AlterMirrorRequest;
@@ -24,6 +29,7 @@ import io.millrace.protocol.message.CreateAclsRequest;
 import io.millrace.protocol.message.CreateAclsResponse;
 import io.millrace.protocol.message.DeleteAclsRequest;
 import io.millrace.protocol.message.DeleteAclsResponse;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import java.util.List;
 import java.util.Map;
@@ -172,6 +178,94 @@ final class CopyingTest extends TwoSites {
     west.run(client -> client.admin().topics().delete("a"));
     west.awaitCopied();
     assertThat(west.read("a")).containsExactly("0=1", "1=2", "2=3");
+  }
+
+  @Test
+  void theOldTopicAndTheNewOneDoNotShareTheOffsetsOfGroups() {
+    start();
+    east.commit("readers", A, 2);
+    east.commit("moved", A, 1);
+    mirror();
+    east.run(client -> client.admin().topics().delete("a"));
+    east.create("a", 1);
+    east.write("a", "1", "2", "3");
+    east.commit("readers", A, 1);
+    west.commit("moved", A, 2);
+    awaitHalted("a");
+    assertThat(west.offsets("readers")).isEqualTo(Map.of(A, 2L));
+    assertThat(east.offsets("moved")).isEmpty();
+    west.run(client -> client.admin().topics().delete("a"));
+    west.awaitCopied();
+    assertThat(west.offsets("readers")).isEqualTo(Map.of(A, 1L));
+    assertThat(west.offsets("moved")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRecreatedTopicHaltsEvenIfTheSourceHasNoIds(boolean isPaused) {
+    start();
+    east.create("b", 1);
+    west.taps.add(CopyingTest::hideNewVersions);
+    mirror();
+    if (isPaused) {
+      west.order(command("pause").topics(List.of("a")));
+    }
+    east.run(client -> client.admin().topics().delete("a"));
+    pass(isPaused ? 0 : 1);
+    east.create("a", 1);
+    east.write("a", "1", "2", "3");
+    west.order(command("resume"));
+    pass(8);
+    assertThat(west.read("a")).containsExactly("0=x", "1=y");
+    assertThat(west.status("a").state()).isEqualTo("halted");
+  }
+
+  /// Without ids from the source, `add` and the steward each make one up.
+  @Test
+  void aTopicThatTwoTasksFindIsNoProblem() {
+    start();
+    mirror();
+    ClusterImage image = west.cluster.image();
+    var twin =
+        image.mirrors().topics().values().iterator().next().toBuilder()
+            .topicId(new Uuid(1, 1))
+            .version(0)
+            .build();
+    var situation =
+        new Situation(
+            image, Config.ofValid(BrokerConfigs.table(), Map.of()), west.operator.entropy(), 0);
+    assertThat(new ChangeMirrors(1, List.of(twin)).decide(situation).answer().outcome().error())
+        .isEqualTo(ErrorCode.INVALID_UPDATE_VERSION);
+  }
+
+  @Test
+  void aBatchThatIsLargerThanAnyFetchIsCopied() {
+    start(
+        new MirrorSite(simulation, "east", 1, "message.max.bytes", "20000000"),
+        new MirrorSite(simulation, "west", 1));
+    mirror();
+    assertThat(produce(east, batch(0, "z".repeat(9 << 20))).errorCode()).isZero();
+    west.awaitCopied();
+    west.losePower();
+    east.write("a", "next");
+    west.awaitCopied();
+    assertThat(west.status("a").ends()).containsExactly(4L);
+    assertThat(west.differences("a")).isEmpty();
+  }
+
+  @Test
+  void aSourceThatHasMirrorsItselfIsAWarning() {
+    start(WITH_ACLS);
+    west.create("b", 1);
+    mirror();
+    assertThat(east.order(command("add", west).topics(List.of("b"))))
+        .contains("a revoked ACL comes back")
+        .doesNotContain("transactions");
+    assertThat(east.order(command("add", west).topics(List.of("b")).skipsAccess(true)))
+        .doesNotContain("ACL");
+    assertThat(new MirrorSite(simulation, "next", 1, WITH_ACLS).order(command("check", west)))
+        .contains("The source mirrors topic 'a' itself")
+        .doesNotContain("comes back");
   }
 
   /// Makes the source look like Kafka 2.3: no topic ids, and no divergence in fetches.

@@ -3,18 +3,24 @@ package io.millrace.scenarios.mirror;
 import static io.millrace.scenarios.mirror.MirrorSite.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.broker.fixture.Batches;
+import io.millrace.broker.fixture.ProductClients;
+import io.millrace.broker.fixture.SimulatedProgram;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.EndTxnRequest;
+import io.millrace.protocol.message.EndTxnResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.ListTransactionsRequest;
 import io.millrace.protocol.message.ListTransactionsResponse;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,8 +66,44 @@ final class LosingASiteTest extends TwoSites {
     assertThat(west.read("a")).containsExactly("0=x", "1=y", "3=behind");
   }
 
-  private void transact(String value) {
-    east.run(
+  @Test
+  void aTransactionalProducerFailsUntilItIsRestarted() {
+    start();
+    east.create("b", 1);
+    transact(east, "east");
+    mirror();
+    west.order(command("failover"));
+    west.run(client -> client.transactions("another").run(_ -> {}));
+    var commit = EndTxnRequest.builder().transactionalId("t").producerId(7).committed(true).build();
+    assertThat(west.call(EndTxnResponse.class, ApiKey.END_TXN, 3, commit).errorCode())
+        .isEqualTo(ErrorCode.INVALID_PRODUCER_ID_MAPPING.code());
+    transact(west, "west");
+    pass(1);
+    assertThat(west.read("b")).containsExactly("0=east", "1000000002=west");
+  }
+
+  /// Members outlive a restart of their cluster by a session, and until then refuse the rewind.
+  @Test
+  void aGroupOfTheOldSiteDoesNotMakeTheNewOneSkipRecords() {
+    start();
+    east.commit("readers", A, 1);
+    mirror();
+    west.cutFrom(east);
+    SimulatedProgram old = member(east, ProductClients.NEWEST, new ArrayList<>());
+    west.order(command("failover"));
+    simulation.network().healAll();
+    Throwable refusal = catchThrowable(() -> east.order(command("reverse", west)));
+    pass(5);
+    assertThat(west.offsets("readers")).isEqualTo(Map.of(A, 1L));
+    assertThat(refusal).hasMessageContaining("group 'readers' has members here");
+    old.stop();
+    east.order(command("reverse", west));
+    east.awaitCopied();
+    assertThat(east.offsets("readers")).isEqualTo(Map.of(A, 1L));
+  }
+
+  private static void transact(MirrorSite site, String value) {
+    site.run(
         client ->
             client
                 .transactions("t")
@@ -96,12 +138,12 @@ final class LosingASiteTest extends TwoSites {
                         .build());
           }
         });
-    transact("whole");
+    transact(east, "whole");
     mirror();
     isStuck.set(true);
-    transact("half");
+    transact(east, "half");
     pass(2);
-    transact("half");
+    transact(east, "half");
     pass(5);
     east.cluster.node(1).crash();
 
@@ -163,7 +205,7 @@ final class LosingASiteTest extends TwoSites {
     east.create("b", 1);
     mirror();
     openTransaction();
-    transact("kept");
+    transact(east, "kept");
     pass(6);
     west.cutFrom(east);
 

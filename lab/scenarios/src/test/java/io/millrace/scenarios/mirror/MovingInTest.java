@@ -10,7 +10,6 @@ import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.ProductClients;
 import io.millrace.broker.fixture.SimulatedProgram;
 import io.millrace.client.Client;
-import io.millrace.client.Subscription;
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
@@ -19,6 +18,9 @@ import io.millrace.protocol.message.ConsumerGroupHeartbeatResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.protocol.message.ListGroupsResponse;
+import io.millrace.protocol.message.OffsetCommitRequest;
+import io.millrace.protocol.message.OffsetCommitResponse;
+import io.millrace.protocol.message.OffsetFetchRequest;
 import io.millrace.protocol.message.OffsetFetchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,28 +73,6 @@ final class MovingInTest extends TwoSites {
     assertThat(west.read("a")).containsExactly("0=x", "1=y", "2=z");
   }
 
-  private SimulatedProgram member(MirrorSite site, Tap protocol, List<String> seen) {
-    var program =
-        new SimulatedProgram(
-            simulation,
-            "member-" + site.name,
-            (host, stopped) -> {
-              try (Client client = site.connect(host, protocol);
-                  Subscription _ =
-                      client
-                          .topic("a")
-                          .consume("readers")
-                          .start(record -> seen.add(site.name + " " + record.value()))) {
-                while (!stopped.getAsBoolean()) {
-                  host.clock().sleep(Duration.ofMillis(100));
-                }
-              }
-            });
-    program.start();
-    pass(4);
-    return program;
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGroupWaitsForItsLastMemberAtTheSourceAndCanGoBack(boolean isClassic) {
@@ -117,6 +97,67 @@ final class MovingInTest extends TwoSites {
     pass(4);
 
     assertThat(seen).containsExactly("east x", "east y", "east z", "west moved", "east back");
+  }
+
+  @Test
+  void aGroupThatReturnsToTheSourceBeforeItHasLeftHereIsReported() {
+    start();
+    mirror();
+    SimulatedProgram moved = member(west, ProductClients.NEWEST, new ArrayList<>());
+    assertThat(west.status().problems()).isEmpty();
+    var _ = member(east, ProductClients.NEWEST, new ArrayList<>());
+    assertThat(west.status().problems())
+        .singleElement()
+        .asString()
+        .contains("'readers' has members in both clusters");
+    moved.stop();
+    west.await("it is settled", () -> west.status().problems().isEmpty());
+  }
+
+  /// Kafka's Java consumer reads nothing until its partition has reached the committed epoch.
+  @Test
+  void noCommittedOffsetHasAnEpochAboveItsPartition() {
+    start();
+    commitWithCurrentEpoch(east, 1);
+    mirror();
+    assertThat(committed(west)).isEqualTo("1 in epoch 0");
+    pass(2);
+    commitWithCurrentEpoch(west, 2);
+    pass(3);
+    assertThat(committed(west)).isEqualTo("2 in epoch 10000");
+    assertThat(committed(east)).isEqualTo("2 in epoch -1");
+    west.order(command("promote"));
+    east.order(command("reverse", west));
+    assertThat(epoch(east)).isGreaterThan(epoch(west));
+  }
+
+  private static int epoch(MirrorSite site) {
+    return site.cluster.image().partition(A).orElseThrow().leaderEpoch();
+  }
+
+  private static void commitWithCurrentEpoch(MirrorSite site, long offset) {
+    var _ = site.offsets("readers"); // waits for the coordinator
+    var partition =
+        OffsetCommitRequest.OffsetCommitRequestPartition.builder()
+            .committedOffset(offset)
+            .committedLeaderEpoch(epoch(site));
+    var topic =
+        OffsetCommitRequest.OffsetCommitRequestTopic.builder()
+            .name("a")
+            .partitions(List.of(partition.build()));
+    var request = OffsetCommitRequest.builder().groupId("readers").topics(List.of(topic.build()));
+    var _ = site.call(OffsetCommitResponse.class, ApiKey.OFFSET_COMMIT, 8, request.build());
+  }
+
+  private static String committed(MirrorSite site) {
+    var request = OffsetFetchRequest.builder().groupId("readers").topics(null).build();
+    var found =
+        site.call(OffsetFetchResponse.class, ApiKey.OFFSET_FETCH, 7, request)
+            .topics()
+            .getFirst()
+            .partitions()
+            .getFirst();
+    return found.committedOffset() + " in epoch " + found.committedLeaderEpoch();
   }
 
   @Test

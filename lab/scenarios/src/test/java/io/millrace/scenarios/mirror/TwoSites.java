@@ -3,8 +3,11 @@ package io.millrace.scenarios.mirror;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.Requests;
+import io.millrace.broker.fixture.SimulatedProgram;
 import io.millrace.client.Client;
+import io.millrace.client.Subscription;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
@@ -93,6 +96,29 @@ abstract class TwoSites {
         .getFirst()
         .partitions()
         .getFirst();
+  }
+
+  /// Starts a member of group `readers`.
+  SimulatedProgram member(MirrorSite site, Tap protocol, List<String> seen) {
+    var program =
+        new SimulatedProgram(
+            simulation,
+            "member-" + site.name,
+            (host, stopped) -> {
+              try (Client client = site.connect(host, protocol);
+                  Subscription _ =
+                      client
+                          .topic("a")
+                          .consume("readers")
+                          .start(record -> seen.add(site.name + " " + record.value()))) {
+                while (!stopped.getAsBoolean()) {
+                  host.clock().sleep(Duration.ofMillis(100));
+                }
+              }
+            });
+    program.start();
+    pass(4);
+    return program;
   }
 
   /// Leaves a transaction open at the source.

@@ -9,9 +9,11 @@ import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.GroupQueries.Group;
 import io.millrace.mirror.remote.GroupQueries.Position;
 import io.millrace.mirror.remote.LogQueries;
+import io.millrace.mirror.remote.Source;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.mirror.state.Patterns;
 import io.millrace.mirror.sync.GroupOffsets;
+import io.millrace.mirror.sync.TopicSync;
 import io.millrace.protocol.TopicPartition;
 import java.io.IOException;
 import java.time.Duration;
@@ -102,15 +104,17 @@ public final class GroupAdmission {
       throw new IOException(
           "it has members at the source. Stop or move them, or exclude the group");
     }
-    copyOffsets(
-        mirror,
-        GroupOffsets.read(
-                new GroupQueries(services.sources().of(mirror)),
-                there.stream().toList(),
-                services.store().topics(mirror, MirrorState::isCopying),
-                true)
-            .complete(),
-        here.filter(Group::isUnjoined).isPresent());
+    Source source = services.sources().of(mirror);
+    List<MirroredTopicRecord> copied = services.store().topics(mirror, MirrorState::isCopying);
+    GroupOffsets offsets =
+        GroupOffsets.read(new GroupQueries(source), there.stream().toList(), copied, true)
+            .complete();
+    if (!offsets.byGroup().isEmpty()) {
+      copyOffsets(
+          mirror,
+          offsets.in(TopicSync.notRecreated(copied, source.refresh())),
+          here.filter(Group::isUnjoined).isPresent());
+    }
   }
 
   private Optional<Group> findAtSource(String groupId, String mirror)

@@ -48,7 +48,8 @@ final class SourceFetcher {
   private final DeferredFlushes flushes = new DeferredFlushes();
   private final Map<PartitionCopy, Retry> retries = new HashMap<>();
 
-  /// The partitions that were fetched on this connection.
+  /// The partitions that were fetched on this connection, without a pause or an error since. Any
+  /// other may have been recreated, which a source without topic ids does not tell.
   private final Set<PartitionCopy> seen = new HashSet<>();
 
   /// The source's leader epochs in which logs were compared, on this connection.
@@ -161,7 +162,7 @@ final class SourceFetcher {
   private List<CopySession.Asked> ready(List<Assigned> all, short version)
       throws InterruptedException {
     retries.keySet().removeIf(copy -> copy.copying() == null);
-    seen.removeIf(copy -> copy.partition().isClosed());
+    seen.removeIf(copy -> copy.copying() == null);
     compared.keySet().retainAll(seen);
     List<CopySession.Asked> ready = new ArrayList<>(all.size());
     for (Assigned each : all) {
@@ -245,6 +246,7 @@ final class SourceFetcher {
         }
       }
     } catch (IOException | InvalidBatchException e) {
+      seen.remove(copy);
       Retry last = retries.get(copy);
       Backoff backoff =
           last != null ? last.backoff : services.backoff(LOG, "mirror " + copy.name());

@@ -47,6 +47,11 @@ record Setup(Operation operation) {
     MirrorRecord mirror = proposal();
     try (Source source = open(mirror)) {
       new Preview(operation, identified(mirror, source), source).run();
+      try {
+        warnOfMirrorsThere(mirror, source);
+      } catch (IOException e) {
+        operation.warnings.add("The source's own mirrors: " + e.getMessage());
+      }
     }
   }
 
@@ -123,6 +128,7 @@ record Setup(Operation operation) {
           && range < MAX_ID_RANGE) {
         changes.add(Features.toRecord(Features.PRODUCER_ID_RANGE, (short) (range + 1)));
       }
+      warnOfMirrorsThere(mirror, source);
       new RegistryHandover(operation).prepare(mirror);
       operation.store().write(changes);
       operation.warnings.addAll(access.notes());
@@ -131,6 +137,41 @@ record Setup(Operation operation) {
         operation.warnings.addAll(access.describeOwn());
       }
     }
+  }
+
+  /// A source can tell only when its own transactions are complete, and not which of its ACLs are
+  /// copies.
+  private void warnOfMirrorsThere(MirrorRecord mirror, Source source)
+      throws IOException, InterruptedException {
+    TopicSync sync = new TopicSync(operation.services, mirror, source);
+    for (DescribedMirror other :
+        describe(source).map(DescribeMirrorsResponse::mirrors).orElse(List.of())) {
+      List<String> copies =
+          other.topics().stream()
+              .filter(each -> !isOwn(each))
+              .map(DescribedMirrorTopic::name)
+              .toList();
+      if (!other.clusterId().equals(operation.services.broker().node().clusterId())) {
+        copies.stream()
+            .filter(sync::selects)
+            .findFirst()
+            .map(
+                "The source mirrors topic '%s' itself. Until it has promoted such topics, a failover here may split their last transactions"
+                    ::formatted)
+            .ifPresent(operation.warnings::add);
+      } else if (!copies.isEmpty()
+          && !mirror.skipsAccess()
+          && operation.services.broker().authorizer().isPresent()) {
+        operation.warnings.add(
+            "The source mirrors this cluster too, as '%s'. Unless one of the two mirrors has --no-acls, a revoked ACL comes back"
+                .formatted(other.name()));
+      }
+    }
+  }
+
+  private static boolean isOwn(DescribedMirrorTopic topic) {
+    return List.of(MirrorState.PROMOTED.text(), MirrorState.FAILED_OVER.text())
+        .contains(topic.state());
   }
 
   /// After a failover drill, this is the site that has the producers.
@@ -241,13 +282,10 @@ record Setup(Operation operation) {
         others.stream().flatMap(each -> each.topics().stream()).toList()) {
       Topic topic = image.topic(described.topicId()).orElse(null);
       MetadataResponseTopic there = view.topics().get(described.name());
-      boolean isOwnThere =
-          List.of(MirrorState.PROMOTED.text(), MirrorState.FAILED_OVER.text())
-              .contains(described.state());
       // With a lower epoch, the source has had the topic before this cluster took it back.
       if (topic != null
           && there != null
-          && isOwnThere
+          && isOwn(described)
           && sync.selects(described.name())
           && !image.mirrors().isMirrored(topic.id())
           && there.partitions().getFirst().leaderEpoch()

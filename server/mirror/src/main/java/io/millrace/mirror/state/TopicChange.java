@@ -108,6 +108,15 @@ public final class TopicChange {
   }
 
   private void create() throws Refusal {
+    // If the source has no ids, each task that finds a new topic proposes another one.
+    if (situation
+        .image()
+        .topic(wanted.name())
+        .map(each -> current(situation.image(), each.id()))
+        .filter(each -> each.mirror().equals(wanted.mirror()))
+        .isPresent()) {
+      throw Refusal.conflict("topic '" + wanted.name() + "'");
+    }
     Optional<String> obstacle = obstacle(situation.image(), wanted.name(), wanted.topicId());
     if (obstacle.isPresent()) {
       throw new Refusal("%s", obstacle.get());

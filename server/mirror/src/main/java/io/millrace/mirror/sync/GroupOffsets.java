@@ -9,6 +9,7 @@ import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.GroupQueries.Group;
 import io.millrace.mirror.remote.GroupQueries.Position;
 import io.millrace.mirror.state.MirrorServices;
+import io.millrace.mirror.state.MirrorStore;
 import io.millrace.mirror.state.Patterns;
 import io.millrace.mirror.state.Steps;
 import io.millrace.protocol.TopicPartition;
@@ -93,6 +94,13 @@ public record GroupOffsets(
     return byGroup.keySet().stream().filter(Group::hasMembers).map(Group::id).toList();
   }
 
+  /// Returns the offsets in these topics.
+  public GroupOffsets in(List<MirroredTopicRecord> topics) {
+    Map<TopicPartition, Long> all = new HashMap<>();
+    MirrorStore.partitions(topics).forEach(name -> all.put(name, Long.MAX_VALUE));
+    return within(all);
+  }
+
   /// Returns the offsets in the partitions of `ends`, lowered to those.
   public GroupOffsets within(Map<TopicPartition, Long> ends) {
     GroupOffsets clamped = new GroupOffsets(new LinkedHashMap<>(), errors);
@@ -116,15 +124,21 @@ public record GroupOffsets(
   /// Commits these offsets in this cluster where it has none, or lower ones. A group may have read
   /// on here.
   public void advance(MirrorServices services) throws IOException, InterruptedException {
-    commitIf(services, (own, present) -> own > present);
+    changes(services, (own, present) -> own > present)
+        .commit(services.local(), services.host().tasks());
   }
 
   /// Commits these offsets in this cluster where it has higher ones.
   public void rewind(MirrorServices services) throws IOException, InterruptedException {
-    commitIf(services, (own, present) -> own < present);
+    lower(services).commit(services.local(), services.host().tasks());
   }
 
-  private void commitIf(MirrorServices services, BiPredicate<Long, Long> replaces)
+  /// Returns those of these offsets that are lower than this cluster's.
+  public GroupOffsets lower(MirrorServices services) throws IOException, InterruptedException {
+    return changes(services, (own, present) -> own < present);
+  }
+
+  private GroupOffsets changes(MirrorServices services, BiPredicate<Long, Long> replaces)
       throws IOException, InterruptedException {
     GroupQueries local = new GroupQueries(services.local());
     List<Group> twins = new ArrayList<>();
@@ -142,7 +156,7 @@ public record GroupOffsets(
                     changes.put(group, name, position);
                   }
                 }));
-    changes.commit(services.local(), services.host().tasks());
+    return changes;
   }
 
   /// Commits these offsets for the groups that have no members in a cluster. One that fails does

@@ -32,7 +32,8 @@ final class OffsetTrends {
 
   /// The offsets to commit in each cluster.
   ///
-  /// @param conflicts by group, an offset that is ahead here for no known reason
+  /// @param conflicts by group, an offset that is ahead here for no known reason, or members in
+  ///   both clusters
   /// @param leftovers by group, an offset that the source lacks
   record Changes(
       GroupOffsets local,
@@ -67,9 +68,13 @@ final class OffsetTrends {
     final Side local = new Side();
     Event event = Event.NOTHING;
 
+    /// The readings in a row with members in both clusters. One may have fallen into a move.
+    int splitReadings;
+
     void see(@Nullable Offset there, @Nullable Offset here) {
       int atSource = source.see(offset(there));
       int atLocal = local.see(offset(here));
+      splitReadings = hasMembers(there) && hasMembers(here) ? splitReadings + 1 : 0;
       if (source.known == local.known) {
         event = Event.NOTHING;
       } else if (atLocal > 0
@@ -120,6 +125,13 @@ final class OffsetTrends {
       Changes changes) {
     Trend trend = trends.computeIfAbsent(key, _ -> new Trend());
     trend.see(there, here);
+    if (trend.splitReadings > 1) {
+      changes.conflicts.computeIfAbsent(
+          key.group,
+          _ ->
+              "Group '%s' has members in both clusters, which process the records of %s twice. Stop those of one cluster, or exclude the group"
+                  .formatted(key.group, key.partition));
+    }
     boolean isAhead = trend.local.known > trend.source.known;
     if (here != null
         && !hasMembers(here)

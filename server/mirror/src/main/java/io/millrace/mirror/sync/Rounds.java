@@ -108,9 +108,11 @@ final class Rounds {
             .map(MirroredTopicRecord::name)
             .collect(Collectors.toSet()));
     exchangedAt = topics.stream().mapToLong(MirroredTopicRecord::sinceOffset).max().orElse(-1);
-    GroupOffsets offsets = GroupOffsets.read(source, mirror, topics);
+    GroupOffsets read = GroupOffsets.read(source, mirror, topics);
+    List<MirroredTopicRecord> same = TopicSync.notRecreated(topics, source.refresh());
+    GroupOffsets offsets = same.size() == topics.size() ? read : read.in(same);
     Steps.both(
-        () -> commit(mirror, offsets, GroupOffsets.read(services.local(), mirror, topics), reached),
+        () -> commit(mirror, offsets, GroupOffsets.read(services.local(), mirror, same), reached),
         () -> pending = pending != null ? pending : begin(mirror, offsets, startedMs));
   }
 

@@ -326,6 +326,16 @@ public final class TopicSync {
     return found;
   }
 
+  /// Returns the topics whose names do not stand for others at the source by now. Groups commit
+  /// offsets by name, and those of one topic mean nothing in the other.
+  public static List<MirroredTopicRecord> notRecreated(
+      List<MirroredTopicRecord> topics, ClusterView source) {
+    return topics.stream()
+        .filter(
+            each -> !source.topics().containsKey(each.name()) || whyGone(each, source).isEmpty())
+        .toList();
+  }
+
   /// Returns why the source's metadata do not have a topic; empty if they do.
   public static Optional<String> whyGone(MirroredTopicRecord topic, ClusterView source) {
     MetadataResponseTopic found = source.topics().get(topic.name());
