@@ -200,6 +200,16 @@ final class LosingASiteTest extends TwoSites {
   }
 
   @Test
+  void theStewardNeverSeesAReversedMirrorWithoutItsTopics() {
+    start();
+    mirror();
+    west.order(command("promote"));
+    east.begin(command("reverse", west));
+    simulation.runUntil(() -> !east.cluster.image().mirrors().byName().isEmpty(), MirrorSite.LIMIT);
+    assertThat(east.cluster.image().mirrors().topics()).hasSize(1);
+  }
+
+  @Test
   void anOpenTransactionDoesNotCostThoseThatAreCommitted() {
     start();
     east.create("b", 1);

@@ -1,5 +1,7 @@
 package io.millrace.scenarios.mirror;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.broker.fixture.ClientWire;
 import io.millrace.broker.fixture.ClientWire.Tap;
@@ -192,6 +194,18 @@ public final class MirrorSite {
                       lines.addAll(response.warnings());
                     }));
     return String.join("\n", lines);
+  }
+
+  /// Starts a command, and ignores its outcome.
+  void begin(AlterMirrorRequest.Builder command) {
+    operator
+        .tasks()
+        .start(
+            "command",
+            () -> {
+              var _ =
+                  catchThrowable(() -> mirrors(connect(operator)).alter(command.build(), _ -> {}));
+            });
   }
 
   public DescribedMirror status() {

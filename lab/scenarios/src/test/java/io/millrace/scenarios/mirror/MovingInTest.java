@@ -3,7 +3,6 @@ package io.millrace.scenarios.mirror;
 import static io.millrace.scenarios.mirror.MirrorSite.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterFixture;
@@ -250,17 +249,7 @@ final class MovingInTest extends TwoSites {
   void aPromotionWhoseBrokerDiesIsRolledBack() {
     start();
     mirror();
-    west.operator
-        .tasks()
-        .start(
-            "promote",
-            () -> {
-              var _ =
-                  catchThrowable(
-                      () ->
-                          MirrorSite.mirrors(west.connect(west.operator))
-                              .alter(command("promote").build(), _ -> {}));
-            });
+    west.begin(command("promote"));
     simulation.runUntil(
         () ->
             west.cluster.image().mirrors().topics().values().stream()

@@ -6,7 +6,6 @@ import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
 import io.millrace.mirror.remote.BatchComparison;
 import io.millrace.mirror.remote.Brokers;
 import io.millrace.mirror.remote.ClusterView;
-import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.state.MirrorStore;
 import io.millrace.mirror.state.Refusal;
@@ -79,28 +78,29 @@ record Realignment(Operation operation) {
                   .build(),
               partitions));
     }
+    requireNoMembers(
+        topics.stream().filter(each -> each.reason().equals(Setup.REVERSING)).toList());
     // The groups here may have processed records whose output is cut off.
     for (Brokers cluster : List.of(operation.source(), operation.services.local())) {
-      GroupOffsets offsets =
-          GroupOffsets.read(cluster, operation.mirror(), topics).complete().within(cuts);
-      offsets.rewind(operation.services);
-      requireRewound(
-          offsets.in(
-              topics.stream().filter(each -> each.reason().equals(Setup.REVERSING)).toList()));
+      GroupOffsets.read(cluster, operation.mirror(), topics)
+          .complete()
+          .within(cuts)
+          .rewind(operation.services);
     }
     operation.store().write(records);
     operation.warnings.addAll(warnings);
   }
 
-  /// A group with members cannot be rewound. Its offsets would later count as progress, and be
-  /// written to the source, where the group would skip records.
-  private void requireRewound(GroupOffsets offsets) throws IOException, InterruptedException {
-    Optional<GroupQueries.Group> ahead =
-        offsets.lower(operation.services).byGroup().keySet().stream().findFirst();
-    if (ahead.isPresent()) {
+  /// A group with members takes no offsets from the source, and admits more members unasked. If its
+  /// own offsets are higher, they count as progress, and the group at the source skips records.
+  private void requireNoMembers(List<MirroredTopicRecord> topics)
+      throws IOException, InterruptedException {
+    List<String> active =
+        GroupOffsets.read(operation.services.local(), operation.mirror(), topics).active();
+    if (!active.isEmpty()) {
       throw new IOException(
-          "group '%s' has members here, and cannot go back to its offsets at the source. Stop them, or wait until their sessions have expired, and run this again"
-              .formatted(ahead.get().id()));
+          "group '%s' has members here. Stop them, or wait until their sessions have expired, and run this again"
+              .formatted(active.getFirst()));
     }
   }
 

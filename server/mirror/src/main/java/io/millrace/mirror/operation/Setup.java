@@ -62,8 +62,6 @@ record Setup(Operation operation) {
 
   void reverse() throws IOException, InterruptedException {
     define(true);
-    operation.insist(
-        () -> operation.store().write(takenOver(operation.mirror(), operation.source())));
     operation.insist(new StaleTransactions(operation)::abort);
     operation.insist(
         () ->
@@ -108,16 +106,19 @@ record Setup(Operation operation) {
     MirrorRecord proposal = proposal();
     try (Source source = open(proposal)) {
       MirrorRecord mirror = identified(proposal, source);
+      List<MirroredTopicRecord> takenOver = isReverse ? takenOver(mirror, source) : List.of();
       if (isReverse
-          && takenOver(mirror, source).isEmpty()
+          && takenOver.isEmpty()
           && operation.store().topics(operation.name, state -> !state.isOwn()).isEmpty()) {
         throw new Refusal(
             "the source has taken over no topic from this cluster. Run 'millrace mirror failover' or 'promote' there first. If this cluster is empty, use 'add'");
       }
       if (isReverse && !operation.request.truncates()) {
-        requireQuiet(takenOver(mirror, source));
+        requireQuiet(takenOver);
       }
       List<MetadataRecord> changes = new ArrayList<>(List.of(mirror));
+      // In the same change, or the steward would report these topics as collisions.
+      changes.addAll(takenOver);
       AccessSync access = new AccessSync(operation.services, mirror, source);
       if (isReverse) {
         access.adoptCommon();

@@ -124,21 +124,15 @@ public record GroupOffsets(
   /// Commits these offsets in this cluster where it has none, or lower ones. A group may have read
   /// on here.
   public void advance(MirrorServices services) throws IOException, InterruptedException {
-    changes(services, (own, present) -> own > present)
-        .commit(services.local(), services.host().tasks());
+    commitIf(services, (own, present) -> own > present);
   }
 
   /// Commits these offsets in this cluster where it has higher ones.
   public void rewind(MirrorServices services) throws IOException, InterruptedException {
-    lower(services).commit(services.local(), services.host().tasks());
+    commitIf(services, (own, present) -> own < present);
   }
 
-  /// Returns those of these offsets that are lower than this cluster's.
-  public GroupOffsets lower(MirrorServices services) throws IOException, InterruptedException {
-    return changes(services, (own, present) -> own < present);
-  }
-
-  private GroupOffsets changes(MirrorServices services, BiPredicate<Long, Long> replaces)
+  private void commitIf(MirrorServices services, BiPredicate<Long, Long> replaces)
       throws IOException, InterruptedException {
     GroupQueries local = new GroupQueries(services.local());
     List<Group> twins = new ArrayList<>();
@@ -156,7 +150,7 @@ public record GroupOffsets(
                     changes.put(group, name, position);
                   }
                 }));
-    return changes;
+    changes.commit(services.local(), services.host().tasks());
   }
 
   /// Commits these offsets for the groups that have no members in a cluster. One that fails does
