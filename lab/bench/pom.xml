@@ -19,6 +19,13 @@
       <version>${project.version}</version>
       <type>pom</type>
     </dependency>
+    <!-- Likewise for MirrorMaker. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-old-peer</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+    </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-connection</artifactId>

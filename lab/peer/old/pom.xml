@@ -23,6 +23,13 @@
       <version>${kafka.peer.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- MirrorMaker 2, for the benchmark of mirrors. Maven Central lacks that of the newer peer. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-mirror</artifactId>
+      <version>${kafka.peer.version}</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>

@@ -13,7 +13,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Writes a thousand records a second to the partitions in turn, with `acks=all` and otherwise the
 /// defaults of the client, and measures gaps between acknowledgements.
-final class AckStream implements AutoCloseable {
+public final class AckStream implements AutoCloseable {
   private static final int RECORD_BYTES = 200;
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final long NOTHING = Long.MAX_VALUE;
@@ -31,7 +31,7 @@ final class AckStream implements AutoCloseable {
   private final AtomicLong acknowledgedAtNs = new AtomicLong(NOTHING);
   private final Thread thread;
 
-  AckStream(String bootstrap, List<TopicPartition> partitions) {
+  public AckStream(String bootstrap, List<TopicPartition> partitions) {
     this.producer =
         new KafkaProducer<>(
             Map.of("bootstrap.servers", bootstrap, "acks", "all", "max.block.ms", "120000"),
@@ -103,7 +103,7 @@ final class AckStream implements AutoCloseable {
   }
 
   /// The number of sends that failed after all retries.
-  long failures() {
+  public long failures() {
     return failures.get();
   }
 
@@ -112,12 +112,17 @@ final class AckStream implements AutoCloseable {
   }
 
   /// The longest time from a send to its acknowledgement.
-  Duration longest() {
+  public Duration longest() {
     return Duration.ofNanos(longestNs.get());
   }
 
+  /// Lets [#longest] begin anew.
+  public void forgetLongest() {
+    longestNs.set(0);
+  }
+
   /// Stops sending, and waits for the outstanding acknowledgements.
-  void finish() throws InterruptedException {
+  public void finish() throws InterruptedException {
     stopped.set(true);
     thread.join();
     producer.flush();

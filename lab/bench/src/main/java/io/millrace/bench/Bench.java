@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.mirror.MirrorCommand;
 import io.millrace.bench.store.StoreCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -8,7 +9,12 @@ import picocli.CommandLine.Command;
 @Command(
     name = "bench",
     description = "Measures Millrace.",
-    subcommands = {CompareCommand.class, ChartCommand.class, StoreCommand.class},
+    subcommands = {
+      CompareCommand.class,
+      ChartCommand.class,
+      StoreCommand.class,
+      MirrorCommand.class
+    },
     mixinStandardHelpOptions = true)
 public final class Bench {
   private Bench() {}

@@ -1,6 +1,8 @@
 package io.millrace.bench.peer;
 
 import io.millrace.nodes.NodeAddress;
+import io.millrace.nodes.NodeLog;
+import io.millrace.nodes.NodeProcess;
 import io.millrace.nodes.NodeProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -58,6 +60,47 @@ public final class KafkaPeer {
         folder,
         all,
         List.of("--initial-controllers", initialControllers(cluster)));
+  }
+
+  /// MirrorMaker 2, not started yet. It copies all topics under their names, with the JVM flags of
+  /// its start script, and has no listener.
+  public static NodeProcess mirrorMaker(Repository repository, String from, String to, Path folder)
+      throws IOException {
+    var properties =
+        new ArrayList<>(
+            List.of(
+                "clusters=from,to",
+                "from.bootstrap.servers=" + from,
+                "to.bootstrap.servers=" + to,
+                "from->to.enabled=true",
+                "to->from.emit.heartbeats.enabled=false",
+                "replication.policy.class=org.apache.kafka.connect.mirror.IdentityReplicationPolicy",
+                "offset-syncs.topic.location=target",
+                "replication.factor=1"));
+    for (String topic :
+        List.of(
+            "checkpoints.topic",
+            "heartbeats.topic",
+            "offset-syncs.topic",
+            "offset.storage",
+            "status.storage",
+            "config.storage")) {
+      properties.add(topic + ".replication.factor=1");
+    }
+    Path config = Files.write(folder.resolve("mirror-maker.properties"), properties);
+    var flags = new ArrayList<>(List.of("-Xms256M", "-Xmx2G"));
+    flags.addAll(PERFORMANCE_FLAGS);
+    var command =
+        new ArrayList<>(
+            Repository.javaCommand(
+                repository.kafkaClassPath(), flags, "org.apache.kafka.connect.mirror.MirrorMaker"));
+    command.add(config.toString());
+    return new NodeProcess(
+        NodeAddress.free(1).getFirst(),
+        new NodeProgram(
+            folder, List.of(), command, Map.of(), line -> line.contains("MirrorMaker started")),
+        folder,
+        new NodeLog(folder.resolve("mirror-maker.log")));
   }
 
   private static NodeProgram program(

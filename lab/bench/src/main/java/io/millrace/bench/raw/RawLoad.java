@@ -42,6 +42,7 @@ public final class RawLoad implements Closeable {
   private final List<RawReader> readers = new ArrayList<>();
   private int requestsPerSecond;
   private int dueTimesPerRequest;
+  private int readersPerLeader;
   private long backlog;
 
   /// Waits until the topic's leaders serve all its partitions.
@@ -74,17 +75,23 @@ public final class RawLoad implements Closeable {
 
   /// Connects readers that each read all partitions from their start.
   public void addReadersFromStart(int count) throws IOException {
-    addReaders(count, Setup.EARLIEST);
+    addReaders(count, leaders, Setup.EARLIEST);
   }
 
   /// Connects readers that each read all partitions from their current end.
   public void addReadersFromEnd(int count) throws IOException {
-    addReaders(count, Setup.LATEST);
+    addReaders(count, leaders, Setup.LATEST);
   }
 
-  private void addReaders(int count, long from) throws IOException {
+  /// Connects a reader to the end of the topic in another cluster, whose copy must be complete.
+  public void addReaderOfCopy(String bootstrap) throws IOException {
+    addReaders(1, Setup.leaders(bootstrap, leaders.getFirst().topic()), Setup.LATEST);
+  }
+
+  private void addReaders(int count, List<Leader> nodes, long from) throws IOException {
+    readersPerLeader += count;
     for (int i = 0; i < count; i++) {
-      for (Leader leader : leaders) {
+      for (Leader leader : nodes) {
         var reader = new RawReader(connect(leader), leader, from, tally);
         reader.register(selector);
         readers.add(reader);
@@ -113,8 +120,7 @@ public final class RawLoad implements Closeable {
       tally.requestsLeft = Math.min(maxRequests, due);
       tally.toAcknowledgement = new Latencies(tally.requestsLeft);
       if (backlog == 0) { // Older batches have no due times of this run.
-        tally.toReader =
-            new Latencies(tally.requestsLeft * dueTimesPerRequest * readersPerLeader());
+        tally.toReader = new Latencies(tally.requestsLeft * dueTimesPerRequest * readersPerLeader);
       }
     }
     long startNs = System.nanoTime();
@@ -179,11 +185,7 @@ public final class RawLoad implements Closeable {
   }
 
   private long unread() {
-    return backlog + readersPerLeader() * tally.recordsAcknowledged - tally.recordsRead;
-  }
-
-  private int readersPerLeader() {
-    return readers.size() / leaders.size();
+    return backlog + readersPerLeader * tally.recordsAcknowledged - tally.recordsRead;
   }
 
   /// Sends the requests that are due at a fixed rate, over the connections in turn.
