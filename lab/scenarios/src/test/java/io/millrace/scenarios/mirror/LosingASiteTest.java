@@ -209,6 +209,25 @@ final class LosingASiteTest extends TwoSites {
     assertThat(east.cluster.image().mirrors().topics()).hasSize(1);
   }
 
+  /// It then skips more offsets than one batch or one segment can cover.
+  @Test
+  void aPartitionThatStaysEmptyThroughSeveralFailoversWorks() {
+    start();
+    east.create("b", 1);
+    mirror();
+    west.order(command("failover"));
+    east.order(command("reverse", west));
+    east.order(command("promote"));
+    west.order(command("reverse", east));
+    west.order(command("failover"));
+    west.write("b", "first");
+    west.losePower();
+    east.order(command("reverse", west));
+    east.awaitCopied();
+    assertThat(east.read("b")).containsExactly("4000000000=first").isEqualTo(west.read("b"));
+    assertThat(east.differences("b")).isEmpty();
+  }
+
   @Test
   void anOpenTransactionDoesNotCostThoseThatAreCommitted() {
     start();
