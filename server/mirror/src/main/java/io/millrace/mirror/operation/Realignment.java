@@ -78,6 +78,8 @@ record Realignment(Operation operation) {
                   .build(),
               partitions));
     }
+    requireNoMembers(
+        topics.stream().filter(each -> each.reason().equals(Setup.REVERSING)).toList());
     // The groups here may have processed records whose output is cut off.
     for (Brokers cluster : List.of(operation.source(), operation.services.local())) {
       GroupOffsets.read(cluster, operation.mirror(), topics)
@@ -87,6 +89,19 @@ record Realignment(Operation operation) {
     }
     operation.store().write(records);
     operation.warnings.addAll(warnings);
+  }
+
+  /// A group with members takes no offsets from the source, and admits more members unasked. If its
+  /// own offsets are higher, they count as progress, and the group at the source skips records.
+  private void requireNoMembers(List<MirroredTopicRecord> topics)
+      throws IOException, InterruptedException {
+    List<String> active =
+        GroupOffsets.read(operation.services.local(), operation.mirror(), topics).active();
+    if (!active.isEmpty()) {
+      throw new IOException(
+          "group '%s' has members here. Stop them, or wait until their sessions have expired, and run this again"
+              .formatted(active.getFirst()));
+    }
   }
 
   private MirroredPartition plan(

@@ -9,6 +9,7 @@ import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.GroupQueries.Group;
 import io.millrace.mirror.remote.GroupQueries.Position;
 import io.millrace.mirror.state.MirrorServices;
+import io.millrace.mirror.state.MirrorStore;
 import io.millrace.mirror.state.Patterns;
 import io.millrace.mirror.state.Steps;
 import io.millrace.protocol.TopicPartition;
@@ -91,6 +92,13 @@ public record GroupOffsets(
   /// The groups that have members.
   public List<String> active() {
     return byGroup.keySet().stream().filter(Group::hasMembers).map(Group::id).toList();
+  }
+
+  /// Returns the offsets in these topics.
+  public GroupOffsets in(List<MirroredTopicRecord> topics) {
+    Map<TopicPartition, Long> all = new HashMap<>();
+    MirrorStore.partitions(topics).forEach(name -> all.put(name, Long.MAX_VALUE));
+    return within(all);
   }
 
   /// Returns the offsets in the partitions of `ends`, lowered to those.
