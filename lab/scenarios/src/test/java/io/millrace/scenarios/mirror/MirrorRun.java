@@ -29,7 +29,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -300,8 +302,9 @@ public final class MirrorRun {
   private void insist(AlterMirrorRequest.Builder command) {
     String action = command.build().action();
     counts.merge(action, 1, Integer::sum);
+    Set<String> refusals = new LinkedHashSet<>();
     standby.await(
-        action + " succeeds",
+        () -> action + " succeeds. It has failed with " + refusals,
         () -> {
           try {
             if (action.equals("promote")) {
@@ -311,6 +314,7 @@ public final class MirrorRun {
             return true;
           } catch (IllegalStateException e) {
             note(simulation, action + " has failed: " + e.getMessage());
+            refusals.add(String.valueOf(e.getCause()));
             heal();
             return false;
           }

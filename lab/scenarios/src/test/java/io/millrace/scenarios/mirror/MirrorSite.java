@@ -15,6 +15,7 @@ import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.admin.SettingsOf;
+import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.access.Machinery;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
@@ -33,6 +34,7 @@ import io.millrace.protocol.message.AlterMirrorRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirror;
 import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirrorTopic;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.scenarios.swarm.BrokerDefaults;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
@@ -233,6 +235,10 @@ public final class MirrorSite {
   }
 
   void await(String what, BooleanSupplier condition) {
+    await(() -> what, condition);
+  }
+
+  void await(Supplier<String> what, BooleanSupplier condition) {
     for (long end = simulation.nanos() + LIMIT.toNanos();
         !condition.getAsBoolean();
         simulation.runFor(Duration.ofMillis(300))) {
@@ -241,7 +247,7 @@ public final class MirrorSite {
             "liveness: %s waits until %s%n%s%s"
                 .formatted(
                     name,
-                    what,
+                    what.get(),
                     cluster.image().mirrors().byName().isEmpty() ? "" : status(),
                     cluster.describe()));
       }
@@ -261,17 +267,19 @@ public final class MirrorSite {
   }
 
   void create(String topic, int partitions, String... settings) {
+    var wanted =
+        new NewTopic(topic, partitions, cluster.nodes().size(), InProcessBroker.settings(settings));
     run(
-        client ->
-            client
-                .admin()
-                .topics()
-                .create(
-                    new NewTopic(
-                        topic,
-                        partitions,
-                        cluster.nodes().size(),
-                        InProcessBroker.settings(settings))));
+        client -> {
+          try {
+            client.admin().topics().create(wanted);
+          } catch (ClientException.Refused e) {
+            // A broker that has missed the controller's response forwards the request again.
+            if (e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
+              throw e;
+            }
+          }
+        });
   }
 
   void set(String topic, String... settings) {
