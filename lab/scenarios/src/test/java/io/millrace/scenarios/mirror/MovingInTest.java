@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.ProductClients;
+import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedProgram;
 import io.millrace.client.Client;
 import io.millrace.metadata.mirror.MirrorState;
@@ -96,6 +97,47 @@ final class MovingInTest extends TwoSites {
     pass(4);
 
     assertThat(seen).containsExactly("east x", "east y", "east z", "west moved", "east back");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutTheSourceOnlyMembersThatReadNoMirroredTopicAreAdmitted(boolean isClassic) {
+    start();
+    west.create("own", 1);
+    west.write("own", "o");
+    mirror();
+    west.cutFrom(east);
+    east.commit("readers", A, 1);
+    Tap protocol = isClassic ? ProductClients.CLASSIC_GROUPS : ProductClients.NEWEST;
+    List<String> seen = new ArrayList<>();
+    var _ = member(west, protocol, seen);
+    var _ = member(west, "others", "own", protocol, seen);
+    pass(30);
+    assertThat(seen).containsExactly("west o");
+
+    simulation.network().healAll();
+    west.await("it is read", () -> seen.contains("west y"));
+    assertThat(seen).containsExactly("west o", "west y");
+  }
+
+  @Test
+  void aGroupWaitsForItsMembersAtTheSourceDuringATruncation() {
+    start(new MirrorSite(simulation, "east", 1), new MirrorSite(simulation, "west", 3));
+    mirror();
+    SimulatedCluster.Copy earlier = east.cluster.copy();
+    east.write("a", "lost");
+    west.awaitCopied();
+    west.cluster.node(3).kill();
+    east.cluster.putBack(earlier);
+    east.cluster.node(1).restart();
+    awaitHalted("a");
+    west.begin(command("resume").truncates(true));
+    List<String> seen = new ArrayList<>();
+    var _ = member(east, ProductClients.NEWEST, seen);
+    var _ = member(west, ProductClients.NEWEST, seen);
+
+    assertThat(west.status("a").state()).isEqualTo("truncating");
+    assertThat(seen).containsExactly("east x", "east y");
   }
 
   @Test

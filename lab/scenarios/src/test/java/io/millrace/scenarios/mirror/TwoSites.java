@@ -100,16 +100,21 @@ abstract class TwoSites {
 
   /// Starts a member of group `readers`.
   SimulatedProgram member(MirrorSite site, Tap protocol, List<String> seen) {
+    return member(site, "readers", "a", protocol, seen);
+  }
+
+  SimulatedProgram member(
+      MirrorSite site, String group, String topic, Tap protocol, List<String> seen) {
     var program =
         new SimulatedProgram(
             simulation,
-            "member-" + site.name,
+            group + "-" + site.name,
             (host, stopped) -> {
               try (Client client = site.connect(host, protocol);
                   Subscription _ =
                       client
-                          .topic("a")
-                          .consume("readers")
+                          .topic(topic)
+                          .consume(group)
                           .start(record -> seen.add(site.name + " " + record.value()))) {
                 while (!stopped.getAsBoolean()) {
                   host.clock().sleep(Duration.ofMillis(100));

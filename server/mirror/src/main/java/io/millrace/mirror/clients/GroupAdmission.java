@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,8 @@ public final class GroupAdmission {
     this.notices = new Notices(services.clock(), LOG);
   }
 
-  boolean admits(String groupId) throws InterruptedException {
+  /// @param mayRead tests whether the joining member subscribes to a topic
+  boolean admits(String groupId, Predicate<String> mayRead) throws InterruptedException {
     refused.values().removeIf(services.clock()::isPast);
     unreachable.values().removeIf(services.clock()::isPast);
     if (refused.containsKey(groupId)) {
@@ -56,7 +58,7 @@ public final class GroupAdmission {
     for (MirrorRecord mirror : services.image().mirrors().byName().values()) {
       try {
         if (!Patterns.anyMatches(mirror.excludedGroups(), groupId)) {
-          check(groupId, mirror.name());
+          check(groupId, mayRead, mirror.name());
         }
       } catch (IOException e) {
         notices.log(
@@ -70,13 +72,18 @@ public final class GroupAdmission {
     return true;
   }
 
-  private void check(String groupId, String mirror) throws IOException, InterruptedException {
+  private void check(String groupId, Predicate<String> mayRead, String mirror)
+      throws IOException, InterruptedException {
     boolean isStopped = services.store().mirror(mirror).isStopped();
     List<MirroredTopicRecord> topics =
         services
             .store()
             .topics(
-                mirror, state -> state.isCopying() || (state == MirrorState.HALTED && !isStopped));
+                mirror,
+                state ->
+                    state.isCopying()
+                        || (!isStopped
+                            && (state == MirrorState.HALTED || state == MirrorState.TRUNCATING)));
     if (topics.isEmpty() || groupId.isEmpty()) {
       return;
     }
@@ -88,9 +95,9 @@ public final class GroupAdmission {
     try {
       there = findAtSource(groupId, mirror);
     } catch (IOException e) {
-      // Groups that read no mirrored topic do not depend on the source. A copy that was never
-      // complete has no offsets that would tell.
-      if (services.image().mirrors().progressOf(mirror).completeMs() >= 0
+      // Groups that read no mirrored topic do not depend on the source. The offsets alone do not
+      // tell, because the first ones may not be copied yet.
+      if (topics.stream().map(MirroredTopicRecord::name).noneMatch(mayRead)
           && GroupOffsets.read(local, here.stream().toList(), topics, false)
               .complete()
               .byGroup()

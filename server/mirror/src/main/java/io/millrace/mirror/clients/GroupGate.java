@@ -31,7 +31,7 @@ public record GroupGate(
       return handler.handle(request, context);
     }
     Member member = memberOf(request);
-    if (member.epoch == 0 && !admission.admits(member.groupId)) {
+    if (member.epoch == 0 && !admission.admits(member.groupId, Subscriptions.of(request))) {
       return new Reply.Now(
           failure(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, context.version()).orElseThrow());
     }
