@@ -137,12 +137,29 @@ final class CopyingTest extends TwoSites {
     assertThat(start(west)).isZero();
 
     west.order(command("add", east).followsStart(true));
-    pass(2);
+    pass(3);
     assertThat(start(west)).isEqualTo(1);
     west.losePower();
     east.losePower();
     west.awaitCopied();
     assertThat(west.read("a")).containsExactly("1=y");
+  }
+
+  /// Kafka Streams commits, and then deletes what it has processed.
+  @Test
+  void theStartDoesNotPassTheCopiedOffsetOfAGroup() {
+    start();
+    east.commit("readers", A, 1);
+    west.order(command("add", east).followsStart(true));
+    west.awaitCopied();
+    openTransaction(); // delays the offsets
+    east.commit("readers", A, 2);
+    east.run(client -> client.admin().topics().trim(Map.of(A, 2L)));
+    pass(5);
+    west.order(command("failover"));
+
+    assertThat(west.offsets("readers")).isEqualTo(Map.of(A, 1L));
+    assertThat(west.read("a")).contains("1=y");
   }
 
   @Test

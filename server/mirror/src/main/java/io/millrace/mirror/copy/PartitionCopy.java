@@ -57,12 +57,6 @@ public final class PartitionCopy {
   @GuardedBy("lock")
   private long sourceStart;
 
-  /// The log start offset in the source's last response.
-  @GuardedBy("lock")
-  private long reportedStart;
-
-  private final long firstOffset;
-
   /// The bytes that were appended since the log ended at `awaitedEnd`.
   @GuardedBy("lock")
   private long aheadBytes;
@@ -101,7 +95,6 @@ public final class PartitionCopy {
     this.hasTransactions =
         log.activeProducers().stream().anyMatch(each -> each.coordinatorEpoch() >= 0);
     this.sourceStart = topic.partitions().get(name.partition()).startOffset();
-    this.firstOffset = sourceStart;
   }
 
   public LedPartition partition() {
@@ -204,7 +197,7 @@ public final class PartitionCopy {
       }
       startedAt = topic.sinceOffset();
       progress.noteSourceEnd(data.highWatermark(), services.clock().nanos());
-      reportedStart = data.logStartOffset();
+
       long end = log.logEndOffset();
       if (asked.overlaps) {
         compareLastRecord(data, end);
@@ -282,18 +275,21 @@ public final class PartitionCopy {
 
   /// Notes a fetch without an error. A fetch session does not mention partitions without news.
   void noteFetched(long askedNanos, long now) throws IOException, InterruptedException {
-    long start;
     lock.lock();
     try {
       problem = "";
       progress.noteFetched(log.logEndOffset(), askedNanos, now);
-      boolean follows =
-          reportedStart > log.firstOffset() && services.store().mirror(mirror).followsStart();
-      start = Math.min(follows ? reportedStart : firstOffset, partition.highWatermark());
+
     } finally {
       lock.unlock();
     }
-    if (start > 0 && start > log.firstOffset() && copying() != null) {
+    MirroredTopicRecord topic = copying();
+    long start =
+        topic == null
+            ? 0
+            : Math.min(
+                topic.partitions().get(name.partition()).startOffset(), partition.highWatermark());
+    if (start > 0 && start > log.firstOffset()) {
       deleteBefore(start);
     }
   }

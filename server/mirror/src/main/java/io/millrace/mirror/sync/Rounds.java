@@ -4,6 +4,7 @@ import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirrorProgressRecord;
 import io.millrace.metadata.record.MirrorRecord;
 import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
 import io.millrace.mirror.remote.GroupQueries;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.remote.Source;
@@ -13,6 +14,7 @@ import io.millrace.mirror.state.Steps;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ProbeMirrorResponse.ProbedPartition;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// progress is recorded when the high watermarks here have passed those ends, and its offsets take
 /// effect when the last stable offsets have. So no offset is beyond the copy, and none stands for
 /// output that the copy lacks.
+///
+/// With `--follow-deletes`, a round first reads the starts of the source's logs, and they take
+/// effect last. Otherwise a group's offset could fall below the start here, and be reset.
 final class Rounds {
   /// Without transactions, the progress only gives a new leader its lag.
   private static final long PROGRESS_INTERVAL_MS = 30_000;
@@ -54,9 +59,15 @@ final class Rounds {
   private record Round(
       long metadataOffset,
       long startedMs,
+      Starts starts,
       GroupOffsets offsets,
       long settledMs,
       SortedMap<TopicPartition, Long> ends) {}
+
+  /// The log start offsets of the source, for the topics that were mirroring at a metadata offset.
+  private record Starts(long metadataOffset, Map<TopicPartition, Long> offsets) {
+    static final Starts NONE = new Starts(-1, Map.of());
+  }
 
   Rounds(MirrorServices services, String name) {
     this.services = services;
@@ -108,19 +119,56 @@ final class Rounds {
             .map(MirroredTopicRecord::name)
             .collect(Collectors.toSet()));
     exchangedAt = topics.stream().mapToLong(MirroredTopicRecord::sinceOffset).max().orElse(-1);
+    Starts starts = mirror.followsStart() && pending == null ? starts(source, topics) : Starts.NONE;
     GroupOffsets read = GroupOffsets.read(source, mirror, topics);
     List<MirroredTopicRecord> same = TopicSync.notRecreated(topics, source.refresh());
     GroupOffsets offsets = same.size() == topics.size() ? read : read.in(same);
     Steps.both(
         () -> commit(mirror, offsets, GroupOffsets.read(services.local(), mirror, same), reached),
-        () -> pending = pending != null ? pending : begin(mirror, offsets, startedMs));
+        () ->
+            pending =
+                pending != null
+                    ? pending
+                    : begin(
+                        mirror,
+                        same.size() == topics.size() ? starts : Starts.NONE,
+                        offsets,
+                        startedMs));
+  }
+
+  /// A partition without a leader must not hold up the exchange of offsets.
+  private Starts starts(Source source, List<MirroredTopicRecord> topics)
+      throws InterruptedException {
+    try {
+      return new Starts(exchangedAt, new LogQueries(source).starts(MirrorStore.partitions(topics)));
+    } catch (IOException _) {
+      return Starts.NONE;
+    }
+  }
+
+  /// Has the leaders delete what the source had deleted before a round.
+  private void follow(Starts starts) throws IOException, InterruptedException {
+    List<MirroredTopicRecord> changes = new ArrayList<>();
+    for (MirroredTopicRecord topic : mirroring()) {
+      List<MirroredPartition> partitions = new ArrayList<>();
+      for (MirroredPartition each : topic.partitions()) {
+        long start =
+            starts.offsets.getOrDefault(new TopicPartition(topic.name(), partitions.size()), 0L);
+        partitions.add(
+            start > each.startOffset() ? each.toBuilder().startOffset(start).build() : each);
+      }
+      if (topic.sinceOffset() <= starts.metadataOffset && !partitions.equals(topic.partitions())) {
+        changes.add(topic.toBuilder().partitions(partitions).build());
+      }
+    }
+    services.store().write(changes);
   }
 
   private List<MirroredTopicRecord> mirroring() {
     return services.store().topics(name, MirrorState.MIRRORING::equals);
   }
 
-  private Round begin(MirrorRecord mirror, GroupOffsets offsets, long startedMs)
+  private Round begin(MirrorRecord mirror, Starts starts, GroupOffsets offsets, long startedMs)
       throws IOException, InterruptedException {
     Source source = services.sources().of(name);
     long settledMs = new SettledTime(source, services.clock()).await();
@@ -130,6 +178,7 @@ final class Rounds {
     return new Round(
         metadataOffset,
         startedMs,
+        starts,
         offsets,
         settledMs,
         new LogQueries(source).ends(MirrorStore.partitions(mirroring())));
@@ -248,5 +297,8 @@ final class Rounds {
         });
     source.complete();
     local.complete();
+    if (reached != null && mirror.followsStart()) {
+      follow(reached.starts);
+    }
   }
 }
