@@ -19,6 +19,7 @@ import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.mirror.state.ChangeMirrors;
 import io.millrace.ops.acl.AclSyntax;
 import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.protocol.RecordData;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AlterClientQuotasRequest;
 import io.millrace.protocol.message.AlterClientQuotasResponse;
@@ -30,9 +31,11 @@ import io.millrace.protocol.message.CreateAclsResponse;
 import io.millrace.protocol.message.DeleteAclsRequest;
 import io.millrace.protocol.message.DeleteAclsResponse;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -385,6 +388,61 @@ final class CopyingTest extends TwoSites {
     assertThat(west.order(command("resume").truncates(true))).contains("copied again");
     west.awaitCopied();
     assertThat(west.read("a")).isEqualTo(east.read("a")).doesNotContain("0=x");
+  }
+
+  /// A source that is Millrace, or does not compact, is only slow.
+  @ParameterizedTest
+  @CsvSource({"true, compact", "false, compact", "true, delete"})
+  void aCopyReachesAnEndThatCompactionHasEmptied(boolean isOld, String policy) {
+    start();
+    east.set("a", "cleanup.policy", policy);
+    AtomicBoolean isEmptied = new AtomicBoolean();
+    if (isOld) {
+      west.taps.add(CopyingTest::hideNewVersions);
+    }
+    west.taps.add(
+        exchange -> {
+          if (exchange.api() == ApiKey.FETCH) {
+            exchange.changeAnswer(
+                FetchResponse.class, all -> isEmptied.get() ? withoutRecords(all) : all);
+          }
+        });
+    mirror();
+    west.order(command("pause"));
+    isEmptied.set(true);
+    east.losePower();
+    east.write("a", "gone");
+    east.losePower();
+    west.order(command("resume"));
+    pass(20);
+
+    if (isOld && policy.equals("compact")) {
+      west.losePower();
+      pass(2);
+      assertThat(west.status().notes())
+          .anyMatch(each -> each.startsWith("Offsets 2 to 2 of a-0 were deleted"));
+      west.order(command("promote"));
+      west.write("a", "z");
+      assertThat(west.read("a")).containsExactly("0=x", "1=y", "3=z");
+    } else {
+      assertThat(west.status("a").ends()).containsExactly(2L);
+    }
+  }
+
+  private static FetchResponse withoutRecords(FetchResponse response) {
+    return response.toBuilder()
+        .responses(
+            response.responses().stream()
+                .map(
+                    topic ->
+                        topic.toBuilder()
+                            .partitions(
+                                topic.partitions().stream()
+                                    .map(each -> each.toBuilder().records(RecordData.EMPTY).build())
+                                    .toList())
+                            .build())
+                .toList())
+        .build();
   }
 
   @Test

@@ -3,6 +3,8 @@ package io.millrace.mirror.copy;
 /// How far a copy is behind its source, and whether clients write to the source directly. Times are
 /// those of the monotonic clock. Guarded by the lock of its [PartitionCopy].
 final class CopyProgress {
+  private static final long STALL_NANOS = 5_000_000_000L;
+
   private long sourceEnd = -1;
 
   /// An earlier end of the source that the copy is yet to reach, and when it was seen.
@@ -18,6 +20,11 @@ final class CopyProgress {
   private long expectedOffsets;
 
   private long forwardedNanos;
+
+  /// The end at which the copy stands although the source's is higher, and since when; -1 if none.
+  private long stalledEnd = -1;
+
+  private long stalledNanos;
 
   /// Notes the source's high watermark. Growth that no forwarded batch explains is a direct write.
   void noteSourceEnd(long end, long now) {
@@ -46,6 +53,18 @@ final class CopyProgress {
     if (forwarding == 0 && askedNanos - forwardedNanos > 0) {
       expectedOffsets = 0; // The rest were duplicates, or have failed.
     }
+  }
+
+  /// Notes the end of the copy, and returns true each time it has stood behind the source's for
+  /// five seconds.
+  boolean noteStall(long end, long now) {
+    boolean isStanding = end == stalledEnd && end < sourceEnd;
+    boolean isDue = isStanding && now - stalledNanos >= STALL_NANOS;
+    if (!isStanding || isDue) {
+      stalledEnd = end < sourceEnd ? end : -1;
+      stalledNanos = now;
+    }
+    return isDue;
   }
 
   void beginForward(int records) {

@@ -4,8 +4,13 @@ import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.metadata.record.MirroredTopicRecord.MissedRange;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.state.MirrorStore;
+import io.millrace.protocol.RecordData;
+import io.millrace.protocol.message.FetchResponse.PartitionData;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.segment.EpochEndOffset;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -53,6 +58,25 @@ record Discontinuities(MirrorStore store, LogQueries source) {
         && (end.leaderEpoch() < position.lastEpoch() || end.endOffset() < position.offset())) {
       resolve(asked, end.endOffset());
     }
+  }
+
+  /// Continues at the source's end if compaction has left no batch before it, as older versions of
+  /// Kafka may do. The copy would otherwise stay behind until the next record.
+  void passCompactedEnd(CopySession.Asked asked, long sourceEnd, DeferredFlushes flushes)
+      throws IOException, InterruptedException, HaltException {
+    PartitionCopy copy = asked.copy();
+    long offset = asked.position().offset();
+    long end = Math.min(sourceEnd, source.endWithoutBatches(copy.name(), offset));
+    MirroredTopicRecord topic = copy.copying();
+    if (end <= offset || topic == null || !copy.position().equals(asked.position())) {
+      return;
+    }
+    ByteBuffer last = BatchHeader.empty(end - 1, end - 1, source.epochBefore(copy.name(), end));
+    reportGap(copy, topic, offset, end);
+    copy.take(
+        asked.position(),
+        PartitionData.builder().highWatermark(end).records(new RecordData.Buffer(last)).build(),
+        flushes);
   }
 
   private void reportGap(PartitionCopy copy, MirroredTopicRecord topic, long from, long to)

@@ -294,6 +294,19 @@ public final class PartitionCopy {
     }
   }
 
+  /// Notes that a fetch has ended. Returns the source's end if compaction there may be why the copy
+  /// does not reach it, otherwise -1.
+  long noteStall(long now) {
+    lock.lock();
+    try {
+      return progress.noteStall(log.logEndOffset(), now) && log.config().retention().isCompacting()
+          ? progress.sourceEnd()
+          : -1;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private void deleteBefore(long offset) throws IOException, InterruptedException {
     RemoteLog remote = log.futureRemote();
     if (remote != null) {

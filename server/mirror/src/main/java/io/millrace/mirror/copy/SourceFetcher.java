@@ -149,13 +149,26 @@ final class SourceFetcher {
     for (CopySession.Asked each : asked) {
       if (isCurrent
           && !failed.contains(each.copy())
-          && attempt(each.copy(), () -> each.copy().noteFetched(askedNanos, now))) {
+          && attempt(each.copy(), () -> noteFetched(each, askedNanos, now))) {
         Optional.ofNullable(retries.remove(each.copy()))
             .ifPresent(retry -> retry.backoff.succeed());
       }
     }
     if (response.throttleTimeMs() > 0) {
       stop.await(Duration.ofMillis(response.throttleTimeMs()));
+    }
+  }
+
+  private void noteFetched(CopySession.Asked asked, long askedNanos, long now)
+      throws IOException, InterruptedException, HaltException {
+    asked.copy().noteFetched(askedNanos, now);
+    long sourceEnd = asked.copy().noteStall(now);
+    if (sourceEnd >= 0) {
+      try {
+        discontinuities().passCompactedEnd(asked, sourceEnd, flushes);
+      } finally {
+        flushes.handOver();
+      }
     }
   }
 

@@ -40,6 +40,8 @@ public record LogQueries(Brokers cluster) {
   /// The version that has tagged fields, and still names topics.
   private static final int TAGGED_FETCH = 12;
 
+  private record Fetched(ByteBuffer batches, long highWatermark) {}
+
   /// The high watermarks.
   public SortedMap<TopicPartition, Long> ends(Collection<TopicPartition> partitions)
       throws IOException, InterruptedException {
@@ -146,14 +148,39 @@ public record LogQueries(Brokers cluster) {
     return new EpochEndOffset(end.leaderEpoch(), end.endOffset());
   }
 
+  /// The leader epoch in which the offset before `end` was assigned; -1 if the leader cannot tell.
+  public int epochBefore(TopicPartition name, long end) throws IOException, InterruptedException {
+    int epoch = cluster.view().led(name).leaderEpoch();
+    while (true) {
+      EpochEndOffset earlier = endOfEpoch(name, epoch - 1);
+      if (earlier.endOffset() < end) {
+        return epoch;
+      }
+      epoch = Math.min(epoch - 1, earlier.leaderEpoch());
+    }
+  }
+
+  /// Returns the high watermark if no batch is left from `offset` to there, otherwise -1. It asks
+  /// for this partition alone and waits, because a response may also be empty for lack of room or
+  /// time.
+  public long endWithoutBatches(TopicPartition name, long offset)
+      throws IOException, InterruptedException {
+    // Millrace keeps its last batch, and sends nothing only while it waits for its object store.
+    if (cluster.version(cluster.view().led(name).leaderId(), ApiKey.DESCRIBE_MIRRORS, 0) >= 0) {
+      return -1;
+    }
+    Fetched fetched = tryRead(name, offset, FETCH_BYTES);
+    return fetched == null || fetched.batches.hasRemaining() ? -1 : fetched.highWatermark;
+  }
+
   /// Reads some batches from `offset` on. The last one may be incomplete.
   public ByteBuffer read(TopicPartition name, long offset)
       throws IOException, InterruptedException {
     // A broker that throttles delays the next request, and a smaller one fits the quota sooner.
     for (int attempt = 0; attempt < MAX_THROTTLED; attempt++) {
-      ByteBuffer batches = tryRead(name, offset, Math.max(1, FETCH_BYTES >> attempt));
-      if (batches != null) {
-        return batches;
+      Fetched fetched = tryRead(name, offset, Math.max(1, FETCH_BYTES >> attempt));
+      if (fetched != null) {
+        return fetched.batches;
       }
     }
     throw new IOException(
@@ -161,7 +188,7 @@ public record LogQueries(Brokers cluster) {
   }
 
   /// Returns null if the response is throttled.
-  private @Nullable ByteBuffer tryRead(TopicPartition name, long offset, int maxBytes)
+  private @Nullable Fetched tryRead(TopicPartition name, long offset, int maxBytes)
       throws IOException, InterruptedException {
     var partition =
         FetchPartition.builder()
@@ -187,7 +214,10 @@ public record LogQueries(Brokers cluster) {
       }
       PartitionData data = response.responses().getFirst().partitions().getFirst();
       cluster.check(data.errorCode(), name);
-      return bytes(data.records());
+      ByteBuffer batches = bytes(data.records());
+      return response.throttleTimeMs() > 0 && !batches.hasRemaining()
+          ? null
+          : new Fetched(batches, data.highWatermark());
     }
   }
 
