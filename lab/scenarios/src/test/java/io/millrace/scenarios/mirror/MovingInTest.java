@@ -288,6 +288,24 @@ final class MovingInTest extends TwoSites {
   }
 
   @Test
+  void producersDoNotWaitWhileTheCoordinatorsOfTheSourceAreFound() {
+    start();
+    east.commit("readers", A, 1);
+    List<ApiKey> held = new ArrayList<>();
+    west.taps.add(
+        exchange -> {
+          if (west.cluster.image().mirrors().topics().values().stream()
+              .anyMatch(MirrorState.PROMOTING::isOf)) {
+            held.add(exchange.api());
+          }
+        });
+    mirror();
+    west.order(command("promote"));
+
+    assertThat(held).contains(ApiKey.OFFSET_FETCH).doesNotContain(ApiKey.FIND_COORDINATOR);
+  }
+
+  @Test
   void aPromotionWhoseBrokerDiesIsRolledBack() {
     start();
     mirror();

@@ -46,12 +46,14 @@ record Promotion(Operation operation) {
     }
     operation.insist(new RegistryHandover(operation)::copyAll);
     operation.insist(this::synchronize);
-    long begun = operation.retry(HOLD_LIMIT.plusMillis(quietMs), this::checkReady);
+    Coordinators coordinators = operation.retry(HOLD_LIMIT.plusMillis(quietMs), this::checkReady);
+    long begun = operation.services.clock().nanos();
     List<MirroredTopicRecord> held =
         operation.retry(
             HOLD_LIMIT, () -> operation.store().move(candidates(), MirrorState.PROMOTING));
     try {
-      Map<TopicPartition, Long> ends = operation.retry(HOLD_LIMIT, () -> finalEnds(held));
+      Map<TopicPartition, Long> ends =
+          operation.retry(HOLD_LIMIT, () -> finalEnds(held, coordinators));
       operation.store().write(held.stream().map(topic -> promoted(topic, ends)).toList());
     } catch (IOException e) {
       // If the promotion was made after all, the versions have changed, and this is refused.
@@ -92,8 +94,8 @@ record Promotion(Operation operation) {
     operation.warnings.addAll(access.describeOwn());
   }
 
-  /// Returns the time at which the topics were found ready.
-  private long checkReady() throws IOException, InterruptedException {
+  /// Returns the source's coordinators, which take too many requests to find while producers wait.
+  private Coordinators checkReady() throws IOException, InterruptedException {
     List<MirroredTopicRecord> topics = candidates();
     Probe probe = Probe.of(operation.services, operation.name);
     for (TopicPartition name : MirrorStore.partitions(topics)) {
@@ -106,12 +108,13 @@ record Promotion(Operation operation) {
       }
       checkWriters(name, copy);
     }
-    var _ = lastOffsets(topics);
+    Coordinators coordinators = Coordinators.find(new GroupQueries(operation.source()));
+    var _ = lastOffsets(topics, coordinators);
     checkMembers(topics);
     if (!probe.ofSteward().conflicts().isEmpty()) {
       throw new IOException(probe.ofSteward().conflicts().getFirst());
     }
-    return operation.services.clock().nanos();
+    return coordinators;
   }
 
   private void checkMembers(List<MirroredTopicRecord> topics)
@@ -145,11 +148,11 @@ record Promotion(Operation operation) {
     }
   }
 
-  private GroupOffsets lastOffsets(List<MirroredTopicRecord> topics)
+  private GroupOffsets lastOffsets(List<MirroredTopicRecord> topics, Coordinators coordinators)
       throws IOException, InterruptedException {
     GroupQueries source = new GroupQueries(operation.source());
     source.requireAllCoordinators();
-    Coordinators coordinators = Coordinators.find(source);
+
     GroupOffsets offsets =
         GroupOffsets.read(operation.source(), operation.mirror(), topics).complete();
     coordinators.requireInService();
@@ -161,9 +164,15 @@ record Promotion(Operation operation) {
   }
 
   /// Returns the ends of the source, if the copy has reached them and nothing can follow.
-  private Map<TopicPartition, Long> finalEnds(List<MirroredTopicRecord> topics)
+  private Map<TopicPartition, Long> finalEnds(
+      List<MirroredTopicRecord> topics, Coordinators coordinators)
       throws IOException, InterruptedException {
     Probe probe = Probe.of(operation.services, operation.name);
+    for (TopicPartition name : MirrorStore.partitions(topics)) {
+      if (probe.get(name).forwarding() > 0) {
+        throw new IOException("the source has not answered a batch for " + name);
+      }
+    }
     ClusterView view = operation.source().refresh();
     for (MirroredTopicRecord topic : topics) {
       MetadataResponseTopic there = view.topics().get(topic.name());
@@ -177,9 +186,7 @@ record Promotion(Operation operation) {
     Map<TopicPartition, Long> ends = logs.ends(MirrorStore.partitions(topics));
     for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
       ProbedPartition copy = probe.get(end.getKey());
-      if (copy.forwarding() > 0) {
-        throw new IOException("the source has not answered a batch for " + end.getKey());
-      }
+
       if (copy.highWatermark() != end.getValue()
           || copy.endOffset() != end.getValue()
           || !copy.problem().isEmpty()) {
@@ -189,7 +196,7 @@ record Promotion(Operation operation) {
       }
       checkWriters(end.getKey(), copy);
     }
-    lastOffsets(topics).within(ends).advance(operation.services);
+    lastOffsets(topics, coordinators.current()).within(ends).advance(operation.services);
     if (!logs.ends(ends.keySet()).equals(ends)) {
       throw new IOException("a client still writes at the source. Move it here, or stop it");
     }

@@ -41,6 +41,17 @@ public record Coordinators(GroupQueries groups, List<GroupQueries.Group> probes)
     return coordinators;
   }
 
+  /// Returns these coordinators if they are still in service, and otherwise finds them again.
+  /// Without any, the source may have got its first group since.
+  public Coordinators current() throws IOException, InterruptedException {
+    try {
+      requireInService();
+    } catch (IOException _) {
+      return find(groups);
+    }
+    return probes.isEmpty() ? find(groups) : this;
+  }
+
   public void requireInService() throws IOException, InterruptedException {
     for (ErrorCode error : groups.offsets(probes, false).errors().values()) {
       groups.cluster().check(error.code(), "a group coordinator");

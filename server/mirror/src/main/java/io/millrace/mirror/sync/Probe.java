@@ -4,6 +4,7 @@ import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.state.MirrorServices;
+import io.millrace.mirror.state.Steps;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,30 +43,48 @@ public record Probe(
             .metadataOffset(image.offset())
             .settledMs(settledMs)
             .build();
-    Map<TopicPartition, ProbedPartition> partitions = new TreeMap<>();
-    ProbeMirrorResponse ofSteward = ProbeMirrorResponse.builder().build();
-    List<String> problems = new ArrayList<>();
-    for (Broker broker : image.brokers().values()) {
-      try {
-        if (!broker.fenced()) {
-          var response =
-              services
-                  .local()
-                  .call(broker.id(), ApiKey.PROBE_MIRROR, 0, request, ProbeMirrorResponse.class);
-          if (response.errorCode() != ErrorCode.NONE.code()) {
-            throw new IOException(response.errorMessage());
-          }
-          response.partitions().forEach(each -> addIfCurrent(image, each, partitions));
-          problems.addAll(response.problems());
-          ofSteward = broker.id() == Steward.broker(image) ? response : ofSteward;
-        }
-      } catch (IOException e) {
-        LOG.debug("Cannot probe broker {}", broker.id(), e);
-        problems.add(
-            "Broker %d does not report its partitions: %s".formatted(broker.id(), e.getMessage()));
-      }
+    List<Integer> brokers =
+        image.brokers().values().stream().filter(each -> !each.fenced()).map(Broker::id).toList();
+    Map<Integer, ProbeMirrorResponse> responses = new ConcurrentSkipListMap<>();
+    try {
+      // At the same time, because producers may wait for the result.
+      Steps.forEach(
+          services.host().tasks(),
+          brokers,
+          true,
+          id -> responses.put(id, ask(services, id, request)));
+    } catch (IOException e) {
+      throw new IllegalStateException("a probe has failed unexpectedly", e);
     }
+    Map<TopicPartition, ProbedPartition> partitions = new TreeMap<>();
+    List<String> problems = new ArrayList<>();
+    for (ProbeMirrorResponse response : responses.values()) {
+      response.partitions().forEach(each -> addIfCurrent(image, each, partitions));
+      problems.addAll(response.problems());
+    }
+    ProbeMirrorResponse ofSteward =
+        responses.getOrDefault(Steward.broker(image), ProbeMirrorResponse.builder().build());
     return new Probe(partitions, ofSteward.toBuilder().problems(problems).build());
+  }
+
+  /// Returns a failure as a response with only that problem.
+  private static ProbeMirrorResponse ask(
+      MirrorServices services, int broker, ProbeMirrorRequest request) throws InterruptedException {
+    try {
+      var response =
+          services.local().call(broker, ApiKey.PROBE_MIRROR, 0, request, ProbeMirrorResponse.class);
+      if (response.errorCode() != ErrorCode.NONE.code()) {
+        throw new IOException(response.errorMessage());
+      }
+      return response;
+    } catch (IOException e) {
+      LOG.debug("Cannot probe broker {}", broker, e);
+      return ProbeMirrorResponse.builder()
+          .problems(
+              List.of(
+                  "Broker %d does not report its partitions: %s".formatted(broker, e.getMessage())))
+          .build();
+    }
   }
 
   private static void addIfCurrent(
