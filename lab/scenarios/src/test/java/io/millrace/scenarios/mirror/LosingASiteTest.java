@@ -229,6 +229,25 @@ final class LosingASiteTest extends TwoSites {
   }
 
   @Test
+  void aNewSiteSkipsTheLostOffsetsOfAPartitionThatWasIdleSinceTheFailover() {
+    start();
+    east.create("b", 1);
+    mirror();
+    west.cutFrom(east);
+    east.write("a", "lost");
+    west.order(command("failover"));
+    west.write("b", "west");
+    MirrorSite next = new MirrorSite(simulation, "next", 1);
+    next.order(command("add", west));
+    next.order(command("promote"));
+    next.write("a", "new");
+    next.write("b", "new");
+
+    assertThat(next.read("a")).containsExactly("0=x", "1=y", "1000000002=new");
+    assertThat(next.read("b")).containsExactly("1000000000=west", "1000000001=new");
+  }
+
+  @Test
   void anOpenTransactionDoesNotCostThoseThatAreCommitted() {
     start();
     east.create("b", 1);

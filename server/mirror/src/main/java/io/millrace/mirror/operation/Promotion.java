@@ -2,6 +2,7 @@ package io.millrace.mirror.operation;
 
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
 import io.millrace.mirror.remote.AssignedTopics;
 import io.millrace.mirror.remote.ClusterView;
 import io.millrace.mirror.remote.Coordinators;
@@ -15,10 +16,15 @@ import io.millrace.mirror.sync.GroupOffsets;
 import io.millrace.mirror.sync.Probe;
 import io.millrace.mirror.sync.TopicSync;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.DescribeMirrorsResponse;
+import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirror;
+import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirrorTopic;
 import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
 import io.millrace.protocol.message.ProbeMirrorResponse.ProbedPartition;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +52,7 @@ record Promotion(Operation operation) {
     }
     operation.insist(new RegistryHandover(operation)::copyAll);
     operation.insist(this::synchronize);
+    Map<TopicPartition, Long> skips = operation.retry(HOLD_LIMIT, this::skipsOfSource);
     Coordinators coordinators = operation.retry(HOLD_LIMIT.plusMillis(quietMs), this::checkReady);
     long begun = operation.services.clock().nanos();
     List<MirroredTopicRecord> held =
@@ -54,7 +61,7 @@ record Promotion(Operation operation) {
     try {
       Map<TopicPartition, Long> ends =
           operation.retry(HOLD_LIMIT, () -> finalEnds(held, coordinators));
-      operation.store().write(held.stream().map(topic -> promoted(topic, ends)).toList());
+      operation.store().write(held.stream().map(topic -> promoted(topic, ends, skips)).toList());
     } catch (IOException e) {
       // If the promotion was made after all, the versions have changed, and this is refused.
       operation.store().move(held, MirrorState.MIRRORING);
@@ -77,6 +84,23 @@ record Promotion(Operation operation) {
       }
     }
     return topics;
+  }
+
+  /// Returns the offsets up to which the source would skip with its next records. After a failover
+  /// to it, consumers may know lost records with lower ones.
+  private Map<TopicPartition, Long> skipsOfSource() throws IOException, InterruptedException {
+    Map<TopicPartition, Long> skips = new HashMap<>();
+    for (DescribedMirror mirror :
+        Setup.describe(operation.source())
+            .map(DescribeMirrorsResponse::mirrors)
+            .orElse(List.of())) {
+      for (DescribedMirrorTopic topic : mirror.topics()) {
+        for (int index = 0; index < topic.nextOffsets().size(); index++) {
+          skips.put(new TopicPartition(topic.name(), index), topic.nextOffsets().get(index));
+        }
+      }
+    }
+    return skips;
   }
 
   /// Copies the last changes of ACLs, topics and settings.
@@ -204,15 +228,18 @@ record Promotion(Operation operation) {
   }
 
   private static MirroredTopicRecord promoted(
-      MirroredTopicRecord topic, Map<TopicPartition, Long> ends) {
-    var partitions =
-        MirrorStore.partitions(List.of(topic)).stream()
-            .map(
-                name ->
-                    topic.partitions().get(name.partition()).toBuilder()
-                        .endOffset(Objects.requireNonNull(ends.get(name)))
-                        .build());
-    return MirrorStore.in(
-        MirrorState.PROMOTED, topic.toBuilder().partitions(partitions.toList()).build());
+      MirroredTopicRecord topic, Map<TopicPartition, Long> ends, Map<TopicPartition, Long> skips) {
+    List<MirroredPartition> partitions = new ArrayList<>();
+    for (TopicPartition name : MirrorStore.partitions(List.of(topic))) {
+      MirroredPartition before = topic.partitions().get(name.partition());
+      long end = Objects.requireNonNull(ends.get(name));
+      long next = skips.getOrDefault(name, -1L);
+      var after = before.toBuilder().endOffset(end);
+      if (next > Math.max(end, before.nextOffset())) {
+        after.lostFrom(end).nextOffset(next);
+      }
+      partitions.add(after.build());
+    }
+    return MirrorStore.in(MirrorState.PROMOTED, topic.toBuilder().partitions(partitions).build());
   }
 }

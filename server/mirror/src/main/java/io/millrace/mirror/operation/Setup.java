@@ -256,7 +256,7 @@ record Setup(Operation operation) {
   }
 
   /// Empty unless the source is Millrace.
-  private static Optional<DescribeMirrorsResponse> describe(Source source)
+  static Optional<DescribeMirrorsResponse> describe(Source source)
       throws IOException, InterruptedException {
     var response =
         source.tryCall(

@@ -85,7 +85,8 @@ public record Status(MirrorServices services, Predicate<String> sees) {
         DescribedMirrorTopic.builder()
             .topicId(topic.topicId())
             .state(state.text())
-            .sinceMs(topic.sinceMs());
+            .sinceMs(topic.sinceMs())
+            .nextOffsets(topic.partitions().stream().map(MirroredPartition::nextOffset).toList());
     if (state.isOwn()) {
       return described.ends(topic.partitions().stream().map(MirroredPartition::endOffset).toList());
     }
