@@ -305,6 +305,19 @@ final class MovingInTest extends TwoSites {
     assertThat(held).contains(ApiKey.OFFSET_FETCH).doesNotContain(ApiKey.FIND_COORDINATOR);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aResetJustBeforeThePromotionStays(boolean isAtSource) {
+    start();
+    east.commit("readers", A, 2);
+    mirror();
+    pass(2);
+    (isAtSource ? east : west).commit("readers", A, 0);
+    west.order(command("promote").quietMs(0));
+
+    assertThat(west.offsets("readers")).isEqualTo(Map.of(A, 0L));
+  }
+
   @Test
   void aPromotionWhoseBrokerDiesIsRolledBack() {
     start();

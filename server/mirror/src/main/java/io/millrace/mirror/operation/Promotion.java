@@ -50,10 +50,12 @@ record Promotion(Operation operation) {
       operation.lines.add("No topic is left to promote.");
       return;
     }
+    long orderedNanos = operation.services.clock().nanos();
     operation.insist(new RegistryHandover(operation)::copyAll);
     operation.insist(this::synchronize);
     Map<TopicPartition, Long> skips = operation.retry(HOLD_LIMIT, this::skipsOfSource);
-    Coordinators coordinators = operation.retry(HOLD_LIMIT.plusMillis(quietMs), this::checkReady);
+    Coordinators coordinators =
+        operation.retry(HOLD_LIMIT.plusMillis(quietMs), () -> checkReady(orderedNanos));
     long begun = operation.services.clock().nanos();
     List<MirroredTopicRecord> held =
         operation.retry(
@@ -119,8 +121,9 @@ record Promotion(Operation operation) {
   }
 
   /// Returns the source's coordinators, which take too many requests to find while producers wait.
-  private Coordinators checkReady() throws IOException, InterruptedException {
+  private Coordinators checkReady(long orderedNanos) throws IOException, InterruptedException {
     List<MirroredTopicRecord> topics = candidates();
+    long waitedMs = (operation.services.clock().nanos() - orderedNanos) / 1_000_000;
     Probe probe = Probe.of(operation.services, operation.name);
     for (TopicPartition name : MirrorStore.partitions(topics)) {
       ProbedPartition copy = probe.get(name);
@@ -137,6 +140,14 @@ record Promotion(Operation operation) {
     checkMembers(topics);
     if (!probe.ofSteward().conflicts().isEmpty()) {
       throw new IOException(probe.ofSteward().conflicts().getFirst());
+    }
+    // A promotion takes the higher offsets, which would undo a reset that only one cluster has.
+    long ageMs = probe.ofSteward().exchangeAgeMs();
+    if (topics.stream().anyMatch(MirrorState.MIRRORING::isOf) && (ageMs < 0 || ageMs >= waitedMs)) {
+      throw new IOException(
+          ("the offsets of groups are not exchanged with the source. "
+                  + String.join(". ", probe.ofSteward().problems()))
+              .strip());
     }
     return coordinators;
   }

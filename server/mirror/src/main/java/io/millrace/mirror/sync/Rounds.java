@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
@@ -55,6 +56,7 @@ final class Rounds {
   private volatile List<String> conflicts = List.of();
   private long exchangedAt = -1;
   private volatile long appliedMs = -1;
+  private volatile OptionalLong exchangedNanos = OptionalLong.empty();
 
   private record Round(
       long metadataOffset,
@@ -77,6 +79,13 @@ final class Rounds {
   /// The age of the last offsets that were copied; -1 before the first.
   long ageMs() {
     return appliedMs < 0 ? -1 : Math.max(0, services.clock().wallMs() - appliedMs);
+  }
+
+  /// The time since the last complete exchange began; -1 before the first. Resets before that time
+  /// have reached the other cluster, or are among the [#conflicts].
+  long exchangeAgeMs() {
+    OptionalLong begun = exchangedNanos;
+    return begun.isEmpty() ? -1 : (services.clock().nanos() - begun.getAsLong()) / 1_000_000;
   }
 
   /// The groups whose offsets differ in a way that only an operator can settle.
@@ -110,6 +119,7 @@ final class Rounds {
       throws IOException, InterruptedException {
     Source source = services.sources().of(name);
     long startedMs = services.clock().wallMs();
+    long startedNanos = services.clock().nanos();
     // Read after the progress is recorded: a failover that began before cuts at the earlier one.
     List<MirroredTopicRecord> topics = mirroring();
     // A pause may have begun and ended since the last round.
@@ -124,7 +134,10 @@ final class Rounds {
     List<MirroredTopicRecord> same = TopicSync.notRecreated(topics, source.refresh());
     GroupOffsets offsets = same.size() == topics.size() ? read : read.in(same);
     Steps.both(
-        () -> commit(mirror, offsets, GroupOffsets.read(services.local(), mirror, same), reached),
+        () -> {
+          commit(mirror, offsets, GroupOffsets.read(services.local(), mirror, same), reached);
+          exchangedNanos = OptionalLong.of(startedNanos);
+        },
         () ->
             pending =
                 pending != null

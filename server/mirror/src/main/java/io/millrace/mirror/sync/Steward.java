@@ -93,6 +93,7 @@ public final class Steward {
   public ProbeMirrorResponse report() {
     return ProbeMirrorResponse.builder()
         .groupsAgeMs(rounds.ageMs())
+        .exchangeAgeMs(rounds.exchangeAgeMs())
         .problems(
             Stream.concat(
                     problems.values().stream().flatMap(List::stream), rounds.conflicts().stream())
