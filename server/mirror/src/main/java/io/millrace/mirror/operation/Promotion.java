@@ -2,6 +2,7 @@ package io.millrace.mirror.operation;
 
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
 import io.millrace.mirror.remote.AssignedTopics;
 import io.millrace.mirror.remote.ClusterView;
 import io.millrace.mirror.remote.Coordinators;
@@ -15,10 +16,15 @@ import io.millrace.mirror.sync.GroupOffsets;
 import io.millrace.mirror.sync.Probe;
 import io.millrace.mirror.sync.TopicSync;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.DescribeMirrorsResponse;
+import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirror;
+import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirrorTopic;
 import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
 import io.millrace.protocol.message.ProbeMirrorResponse.ProbedPartition;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,15 +50,20 @@ record Promotion(Operation operation) {
       operation.lines.add("No topic is left to promote.");
       return;
     }
+    long orderedNanos = operation.services.clock().nanos();
     operation.insist(new RegistryHandover(operation)::copyAll);
     operation.insist(this::synchronize);
-    long begun = operation.retry(HOLD_LIMIT.plusMillis(quietMs), this::checkReady);
+    Map<TopicPartition, Long> skips = operation.retry(HOLD_LIMIT, this::skipsOfSource);
+    Coordinators coordinators =
+        operation.retry(HOLD_LIMIT.plusMillis(quietMs), () -> checkReady(orderedNanos));
+    long begun = operation.services.clock().nanos();
     List<MirroredTopicRecord> held =
         operation.retry(
             HOLD_LIMIT, () -> operation.store().move(candidates(), MirrorState.PROMOTING));
     try {
-      Map<TopicPartition, Long> ends = operation.retry(HOLD_LIMIT, () -> finalEnds(held));
-      operation.store().write(held.stream().map(topic -> promoted(topic, ends)).toList());
+      Map<TopicPartition, Long> ends =
+          operation.retry(HOLD_LIMIT, () -> finalEnds(held, coordinators));
+      operation.store().write(held.stream().map(topic -> promoted(topic, ends, skips)).toList());
     } catch (IOException e) {
       // If the promotion was made after all, the versions have changed, and this is refused.
       operation.store().move(held, MirrorState.MIRRORING);
@@ -77,6 +88,23 @@ record Promotion(Operation operation) {
     return topics;
   }
 
+  /// Returns the offsets up to which the source would skip with its next records. After a failover
+  /// to it, consumers may know lost records with lower ones.
+  private Map<TopicPartition, Long> skipsOfSource() throws IOException, InterruptedException {
+    Map<TopicPartition, Long> skips = new HashMap<>();
+    for (DescribedMirror mirror :
+        Setup.describe(operation.source())
+            .map(DescribeMirrorsResponse::mirrors)
+            .orElse(List.of())) {
+      for (DescribedMirrorTopic topic : mirror.topics()) {
+        for (int index = 0; index < topic.nextOffsets().size(); index++) {
+          skips.put(new TopicPartition(topic.name(), index), topic.nextOffsets().get(index));
+        }
+      }
+    }
+    return skips;
+  }
+
   /// Copies the last changes of ACLs, topics and settings.
   private void synchronize() throws IOException, InterruptedException {
     var _ = candidates();
@@ -92,9 +120,10 @@ record Promotion(Operation operation) {
     operation.warnings.addAll(access.describeOwn());
   }
 
-  /// Returns the time at which the topics were found ready.
-  private long checkReady() throws IOException, InterruptedException {
+  /// Returns the source's coordinators, which take too many requests to find while producers wait.
+  private Coordinators checkReady(long orderedNanos) throws IOException, InterruptedException {
     List<MirroredTopicRecord> topics = candidates();
+    long waitedMs = (operation.services.clock().nanos() - orderedNanos) / 1_000_000;
     Probe probe = Probe.of(operation.services, operation.name);
     for (TopicPartition name : MirrorStore.partitions(topics)) {
       ProbedPartition copy = probe.get(name);
@@ -106,12 +135,21 @@ record Promotion(Operation operation) {
       }
       checkWriters(name, copy);
     }
-    var _ = lastOffsets(topics);
+    Coordinators coordinators = Coordinators.find(new GroupQueries(operation.source()));
+    var _ = lastOffsets(topics, coordinators);
     checkMembers(topics);
     if (!probe.ofSteward().conflicts().isEmpty()) {
       throw new IOException(probe.ofSteward().conflicts().getFirst());
     }
-    return operation.services.clock().nanos();
+    // A promotion takes the higher offsets, which would undo a reset that only one cluster has.
+    long ageMs = probe.ofSteward().exchangeAgeMs();
+    if (topics.stream().anyMatch(MirrorState.MIRRORING::isOf) && (ageMs < 0 || ageMs >= waitedMs)) {
+      throw new IOException(
+          ("the offsets of groups are not exchanged with the source. "
+                  + String.join(". ", probe.ofSteward().problems()))
+              .strip());
+    }
+    return coordinators;
   }
 
   private void checkMembers(List<MirroredTopicRecord> topics)
@@ -145,11 +183,11 @@ record Promotion(Operation operation) {
     }
   }
 
-  private GroupOffsets lastOffsets(List<MirroredTopicRecord> topics)
+  private GroupOffsets lastOffsets(List<MirroredTopicRecord> topics, Coordinators coordinators)
       throws IOException, InterruptedException {
     GroupQueries source = new GroupQueries(operation.source());
     source.requireAllCoordinators();
-    Coordinators coordinators = Coordinators.find(source);
+
     GroupOffsets offsets =
         GroupOffsets.read(operation.source(), operation.mirror(), topics).complete();
     coordinators.requireInService();
@@ -161,9 +199,15 @@ record Promotion(Operation operation) {
   }
 
   /// Returns the ends of the source, if the copy has reached them and nothing can follow.
-  private Map<TopicPartition, Long> finalEnds(List<MirroredTopicRecord> topics)
+  private Map<TopicPartition, Long> finalEnds(
+      List<MirroredTopicRecord> topics, Coordinators coordinators)
       throws IOException, InterruptedException {
     Probe probe = Probe.of(operation.services, operation.name);
+    for (TopicPartition name : MirrorStore.partitions(topics)) {
+      if (probe.get(name).forwarding() > 0) {
+        throw new IOException("the source has not answered a batch for " + name);
+      }
+    }
     ClusterView view = operation.source().refresh();
     for (MirroredTopicRecord topic : topics) {
       MetadataResponseTopic there = view.topics().get(topic.name());
@@ -177,9 +221,7 @@ record Promotion(Operation operation) {
     Map<TopicPartition, Long> ends = logs.ends(MirrorStore.partitions(topics));
     for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
       ProbedPartition copy = probe.get(end.getKey());
-      if (copy.forwarding() > 0) {
-        throw new IOException("the source has not answered a batch for " + end.getKey());
-      }
+
       if (copy.highWatermark() != end.getValue()
           || copy.endOffset() != end.getValue()
           || !copy.problem().isEmpty()) {
@@ -189,7 +231,7 @@ record Promotion(Operation operation) {
       }
       checkWriters(end.getKey(), copy);
     }
-    lastOffsets(topics).within(ends).advance(operation.services);
+    lastOffsets(topics, coordinators.current()).within(ends).advance(operation.services);
     if (!logs.ends(ends.keySet()).equals(ends)) {
       throw new IOException("a client still writes at the source. Move it here, or stop it");
     }
@@ -197,15 +239,18 @@ record Promotion(Operation operation) {
   }
 
   private static MirroredTopicRecord promoted(
-      MirroredTopicRecord topic, Map<TopicPartition, Long> ends) {
-    var partitions =
-        MirrorStore.partitions(List.of(topic)).stream()
-            .map(
-                name ->
-                    topic.partitions().get(name.partition()).toBuilder()
-                        .endOffset(Objects.requireNonNull(ends.get(name)))
-                        .build());
-    return MirrorStore.in(
-        MirrorState.PROMOTED, topic.toBuilder().partitions(partitions.toList()).build());
+      MirroredTopicRecord topic, Map<TopicPartition, Long> ends, Map<TopicPartition, Long> skips) {
+    List<MirroredPartition> partitions = new ArrayList<>();
+    for (TopicPartition name : MirrorStore.partitions(List.of(topic))) {
+      MirroredPartition before = topic.partitions().get(name.partition());
+      long end = Objects.requireNonNull(ends.get(name));
+      long next = skips.getOrDefault(name, -1L);
+      var after = before.toBuilder().endOffset(end);
+      if (next > Math.max(end, before.nextOffset())) {
+        after.lostFrom(end).nextOffset(next);
+      }
+      partitions.add(after.build());
+    }
+    return MirrorStore.in(MirrorState.PROMOTED, topic.toBuilder().partitions(partitions).build());
   }
 }
