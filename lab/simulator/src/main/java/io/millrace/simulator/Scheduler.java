@@ -161,6 +161,8 @@ final class Scheduler {
   private boolean isBlocked(SimulatedTask task) {
     return switch (task.thread().getState()) {
       case BLOCKED -> true;
+      // `Object.wait` has no blocker. The JDK waits so for a collection to free direct buffers.
+      case WAITING -> LockSupport.getBlocker(task.thread()) == null;
       case RUNNABLE -> !isReadyAgain; // it just acquired the monitor
       default -> false;
     };
