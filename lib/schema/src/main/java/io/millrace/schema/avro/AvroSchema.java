@@ -2,6 +2,7 @@ package io.millrace.schema.avro;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.schema.model.FieldReader;
 import io.millrace.schema.model.Incompatibility;
 import io.millrace.schema.model.Json;
 import io.millrace.schema.model.ParsedSchema;
@@ -126,6 +127,11 @@ public final class AvroSchema implements ParsedSchema, RecordType {
   }
 
   @Override
+  public FieldReader fields() throws SchemaException {
+    return AvroFields.of(this);
+  }
+
+  @Override
   public String toJson(byte[] payload, RecordMemory memory) throws IOException {
     return AvroReader.json(schema, isBare() ? withLength(payload) : payload, memory);
   }
@@ -136,7 +142,7 @@ public final class AvroSchema implements ParsedSchema, RecordType {
     return isBare() ? withoutLength(payload) : payload;
   }
 
-  private static byte[] withLength(byte[] bytes) throws IOException {
+  static byte[] withLength(byte[] bytes) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     EncoderFactory.get().directBinaryEncoder(out, null).writeBytes(bytes);
     return out.toByteArray();

@@ -1,5 +1,6 @@
 package io.millrace.schema.json;
 
+import io.millrace.schema.model.FieldReader;
 import io.millrace.schema.model.Incompatibility;
 import io.millrace.schema.model.Json;
 import io.millrace.schema.model.ParsedSchema;
@@ -71,6 +72,11 @@ public final class JsonSchema implements ParsedSchema, RecordType {
       validator = compiled;
     }
     compiled.validate(payload, length, memory);
+  }
+
+  @Override
+  public FieldReader fields() throws SchemaException {
+    return JsonFields.of(documents.root());
   }
 
   @Override

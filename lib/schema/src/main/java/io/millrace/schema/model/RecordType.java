@@ -24,6 +24,11 @@ public interface RecordType {
         });
   }
 
+  /// Returns a reader of typed values. Building it takes time, so keep it.
+  default FieldReader fields() throws SchemaException {
+    throw new SchemaException.Unsupported("type '" + name() + "' has no typed fields");
+  }
+
   /// Returns one line of JSON, without characters that a terminal would obey.
   String toJson(byte[] payload, RecordMemory memory) throws IOException;
 

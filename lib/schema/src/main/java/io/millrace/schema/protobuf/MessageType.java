@@ -6,6 +6,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.millrace.schema.model.FieldReader;
 import io.millrace.schema.model.Json;
 import io.millrace.schema.model.JsonOutput;
 import io.millrace.schema.model.RecordMemory;
@@ -56,6 +57,11 @@ final class MessageType implements RecordType {
   @Override
   public void validate(byte[] payload, int length, RecordMemory memory) throws SchemaException {
     validator.validate(payload, length);
+  }
+
+  @Override
+  public FieldReader fields() throws SchemaException {
+    return ProtobufFields.of(message, MessageType::new);
   }
 
   @Override
