@@ -13,6 +13,8 @@ import java.util.Optional;
 
 /// Opens directories of this machine and buckets of S3.
 final class JdkStores implements Stores {
+  private static final OptionalLibrary<S3Provider> S3 =
+      new OptionalLibrary<>(S3Provider.class, "s3");
   private static final String TIMEOUT_PROPERTY = "millrace.store.timeout.ms";
 
   private final Host host;
@@ -35,7 +37,7 @@ final class JdkStores implements Stores {
           host.clock(),
           host.tasks()::startDedicated);
     }
-    Optional<S3Provider> provider = S3Library.find();
+    Optional<S3Provider> provider = S3.find();
     if (provider.isEmpty()) {
       throw new IOException(
           address

@@ -1,6 +1,5 @@
 package io.millrace.host.jdk;
 
-import io.millrace.host.store.S3Provider;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -15,35 +14,41 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Finds module `s3`: on the class path, or in the folder `s3` beside this module's jar. The
-/// distribution has it there, because the JVM opens every jar of its class path at each start.
-final class S3Library {
-  private static final ReentrantLock LOCK = new ReentrantLock();
-  private static Optional<S3Provider> found = Optional.empty();
+/// Finds a module that few nodes need: on the class path, or in a folder beside this module's jar.
+/// The distribution has it there, because the JVM opens every jar of its class path at each start.
+public final class OptionalLibrary<S> {
+  private final Class<S> service;
+  private final String folder;
+  private final ReentrantLock lock = new ReentrantLock();
+  private Optional<S> found = Optional.empty();
 
-  private S3Library() {}
+  public OptionalLibrary(Class<S> service, String folder) {
+    this.service = service;
+    this.folder = folder;
+  }
 
-  static Optional<S3Provider> find() throws IOException {
-    LOCK.lock();
+  /// Returns the module's implementation of the service, which is loaded once.
+  public Optional<S> find() throws IOException {
+    lock.lock();
     try {
-      ClassLoader own = S3Library.class.getClassLoader();
+      ClassLoader own = service.getClassLoader();
       if (found.isEmpty()) {
-        found = ServiceLoader.load(S3Provider.class, own).findFirst();
+        found = ServiceLoader.load(service, own).findFirst();
       }
       if (found.isEmpty()) {
-        ClassLoader folder = new URLClassLoader("s3", jars().toArray(URL[]::new), own);
-        found = ServiceLoader.load(S3Provider.class, folder).findFirst();
+        ClassLoader beside = new URLClassLoader(folder, jars(folder).toArray(URL[]::new), own);
+        found = ServiceLoader.load(service, beside).findFirst();
       }
       return found;
     } finally {
-      LOCK.unlock();
+      lock.unlock();
     }
   }
 
-  private static List<URL> jars() throws IOException {
+  private static List<URL> jars(String name) throws IOException {
     List<URL> jars = new ArrayList<>();
     Optional<Path> folder =
-        ownJar().map(jar -> jar.resolveSibling("s3")).filter(Files::isDirectory);
+        ownJar().map(jar -> jar.resolveSibling(name)).filter(Files::isDirectory);
     if (folder.isPresent()) {
       try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.get(), "*.jar")) {
         for (Path file : files) {
@@ -55,7 +60,7 @@ final class S3Library {
   }
 
   private static Optional<Path> ownJar() {
-    CodeSource source = S3Library.class.getProtectionDomain().getCodeSource();
+    CodeSource source = OptionalLibrary.class.getProtectionDomain().getCodeSource();
     URL location = source == null ? null : source.getLocation();
     try {
       return location == null || !location.getProtocol().equals("file")
