@@ -48,6 +48,8 @@
     <module>server/undelete</module>
     <module>server/mirror</module>
     <module>server/tiering</module>
+    <module>server/tables</module>
+    <module>server/tables/iceberg</module>
     <module>server/observe</module>
     <module>server/main</module>
     <module>lab/scenarios</module>
@@ -82,6 +84,8 @@
     <jackson.version>2.22.3</jackson.version>
     <avro.version>1.12.2</avro.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <iceberg.version>1.12.0</iceberg.version>
+    <parquet.version>1.18.2</parquet.version>
     <httpcore.version>5.4.4</httpcore.version>
     <protobuf.version>4.36.2</protobuf.version>
     <wire.version>7.2.2</wire.version>
@@ -304,6 +308,16 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-mirror</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-tables</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-iceberg</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

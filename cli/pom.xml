@@ -111,6 +111,12 @@
       <artifactId>millrace-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- Loaded from lib/iceberg when a table exists. -->
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-iceberg</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -172,7 +178,24 @@
             </goals>
             <configuration>
               <includeScope>provided</includeScope>
+              <includeGroupIds>io.millrace,software.amazon,org.reactivestreams</includeGroupIds>
+              <excludeArtifactIds>millrace-iceberg</excludeArtifactIds>
               <outputDirectory>${distribution}/lib/s3</outputDirectory>
+              <useBaseVersion>true</useBaseVersion>
+              <overWriteSnapshots>true</overWriteSnapshots>
+            </configuration>
+          </execution>
+          <execution>
+            <id>iceberg</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <excludeGroupIds>software.amazon,org.reactivestreams</excludeGroupIds>
+              <excludeArtifactIds>millrace-s3</excludeArtifactIds>
+              <outputDirectory>${distribution}/lib/iceberg</outputDirectory>
               <useBaseVersion>true</useBaseVersion>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>

@@ -40,6 +40,10 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-observe</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-tables</artifactId>
+    </dependency>
   </dependencies>
 
 </project>

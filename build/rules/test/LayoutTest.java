@@ -96,7 +96,8 @@ final class LayoutTest {
       Source source, Map<String, String> features, List<String> violations) {
     for (Matcher imported = IMPORT.matcher(source.text); imported.find(); ) {
       String feature = features.get(imported.group(1));
-      if (feature != null && !feature.equals(source.module)) {
+      // A feature's folder may have a module for its large libraries.
+      if (feature != null && !(source.module + "/").startsWith(feature + "/")) {
         violations.add(
             "%s in %s imports from the feature %s. Let the feature register a hook instead."
                 .formatted(source.name, source.module, feature));

@@ -91,6 +91,9 @@ final class Examples {
       millrace mirror failover east --yes
       millrace mirror reverse west --from west1:9092
       millrace mirror remove old
+      millrace table list
+      millrace table status orders
+      millrace table drop orders --yes
       millrace backup status
       millrace backup verify --from s3://my-bucket/logs --data
       millrace backup skip-lost --topic orders

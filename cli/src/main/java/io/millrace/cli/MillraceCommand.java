@@ -21,6 +21,7 @@ import io.millrace.cli.schema.SchemaCommand;
 import io.millrace.cli.stored.ExportCommand;
 import io.millrace.cli.stored.ImportCommand;
 import io.millrace.cli.stored.LogCommand;
+import io.millrace.cli.table.TableCommand;
 import io.millrace.cli.text.Summary;
 import io.millrace.cli.topic.TopicCommand;
 import java.io.IOException;
@@ -78,6 +79,7 @@ final class MillraceCommand implements Callable<Integer> {
           new Listed("completion", Summary.COMPLETION, Completion.class),
           new Listed("cluster", Summary.CLUSTER, ClusterCommand.class),
           new Listed("mirror", Summary.MIRROR, MirrorCommand.class),
+          new Listed("table", Summary.TABLE, TableCommand.class),
           new Listed("backup", Summary.BACKUP, BackupCommand.class),
           new Listed("restore", Summary.RESTORE, RestoreCommand.class),
           new Listed("log", Summary.LOG, LogCommand.class),
@@ -135,6 +137,7 @@ final class MillraceCommand implements Callable<Integer> {
     switch (to.getCommand()) {
       case ClusterCommand _ -> ClusterCommand.addSubcommands(to);
       case MirrorCommand _ -> MirrorCommand.addSubcommands(to);
+      case TableCommand _ -> TableCommand.addSubcommands(to);
       case BackupCommand _ -> BackupCommand.addSubcommands(to);
       case LogCommand _ -> LogCommand.addSubcommands(to);
       case TopicCommand _ -> TopicCommand.addSubcommands(to);

@@ -33,6 +33,7 @@ public final class Summary {
       "Starts a local cluster, shows and checks a cluster, and changes its nodes.";
   public static final String MIRROR =
       "Copies another cluster with equal offsets, to move in from Kafka or to survive the loss of a site.";
+  public static final String TABLE = "Shows and drops the Iceberg tables of topics.";
   public static final String BACKUP =
       "Shows how far the backup and the object store are, and verifies a backup.";
   public static final String RESTORE =

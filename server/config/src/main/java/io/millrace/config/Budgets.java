@@ -13,6 +13,7 @@ import io.millrace.metadata.config.Config;
 /// @param partitions `max.partitions.per.broker`
 /// @param connectionBytes the heap for connections
 /// @param writeBufferBytes the memory outside the heap for records that wait for their segments
+/// @param tableBytes `table.buffer.bytes`: the files of tables that are being written
 public record Budgets(
     Coordinators coordinators,
     long producerBytes,
@@ -20,13 +21,16 @@ public record Budgets(
     int partitions,
     Descriptors descriptors,
     long connectionBytes,
-    long writeBufferBytes) {
+    long writeBufferBytes,
+    long tableBytes) {
 
   /// The heap that a partition replica with a few segments takes, its metadata included.
   static final int PARTITION_BYTES = 5 << 10;
 
   /// More would not make the writes to segments cheaper.
   private static final long MAX_WRITE_BUFFER_BYTES = 128 << 20;
+
+  private static final long MAX_TABLE_BYTES = 256 << 20;
 
   /// The heap that an idle connection takes.
   public static final int CONNECTION_BYTES = 8 << 10;
@@ -81,7 +85,8 @@ public record Budgets(
             .orElse((int) (heap * 3 / 10 / PARTITION_BYTES)),
         descriptors,
         heap / 8,
-        Math.min(machine.bufferBytes() / 4, MAX_WRITE_BUFFER_BYTES));
+        Math.min(machine.bufferBytes() / 4, MAX_WRITE_BUFFER_BYTES),
+        config.find(BrokerKeys.TABLE_BUFFER_BYTES).orElse(Math.min(heap / 12, MAX_TABLE_BYTES)));
   }
 
   /// The limits of the HTTP server. Bodies are parsed in memory, which takes several times their

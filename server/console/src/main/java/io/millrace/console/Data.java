@@ -58,6 +58,7 @@ final class Data {
     READS.put("nodes", at -> ClusterPages.list(at.cluster(), at.lines));
     READS.put("lacking", at -> ClusterPages.unhealthy(at.cluster(), at.lines));
     READS.put("mirrors", at -> MirrorPages.list(at.cluster(), at.lines));
+    READS.put("tables", at -> TablePages.list(at.cluster(), at.lines));
     READS.put("moves", at -> MovePages.list(at.cluster(), at.lines));
     READS.put("users", at -> AccessPages.users(at.cluster(), at.lines));
     READS.put("memberships", at -> AccessPages.memberships(at.cluster(), at.lines));

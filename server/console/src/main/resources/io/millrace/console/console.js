@@ -11,6 +11,7 @@ import { showOverview } from './overview.js';
 import { showQuotas } from './quotas.js';
 import { showSchema, showSchemas } from './schemas.js';
 import { returnFromProvider, showSession, showSignIn } from './session.js';
+import { showTables } from './tables.js';
 import { showTopic } from './topic.js';
 import { showTopics } from './topics.js';
 import { showWhoAmI } from './whoami.js';
@@ -52,6 +53,7 @@ async function render(page, name, tab) {
     case 'schemas': return showSchemas();
     case 'schema': return showSchema(subject);
     case 'nodes': return showNodes();
+    case 'tables': return showTables();
     case 'mirrors': return showMirrors();
     case 'node': return showNode(subject);
     case 'access': return showAccess();

@@ -4,6 +4,7 @@ import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.table.Tables;
 import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -114,6 +115,10 @@ public record ClusterImage(
 
   public Mirrors mirrors() {
     return topics.mirrors();
+  }
+
+  public Tables tables() {
+    return topics.tables();
   }
 
   public Quotas quotas() {

@@ -30,6 +30,7 @@ import io.millrace.metadata.record.RemoveAccessControlEntryRecord;
 import io.millrace.metadata.record.RemoveDelegationTokenRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
 import io.millrace.metadata.record.RemoveUserScramCredentialRecord;
+import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.record.UnfenceBrokerRecord;
 import io.millrace.metadata.record.UnregisterBrokerRecord;
@@ -182,6 +183,7 @@ public record ImageDelta(
             topics = topics.withMirrors(topics.mirrors().apply(progress));
         case MirroredTopicRecord topic ->
             topics = topics.withMirrors(topics.mirrors().apply(topic));
+        case TableRecord table -> topics = topics.apply(table);
         case NoOpRecord other -> topics = topics.apply(other);
         case AbortTransactionRecord _,
             BeginTransactionRecord _,

@@ -7,7 +7,9 @@ import io.millrace.metadata.record.NoOpRecord;
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
+import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.record.TopicRecord;
+import io.millrace.metadata.table.Tables;
 import io.millrace.protocol.Uuid;
 import java.util.Collection;
 import java.util.List;
@@ -35,7 +37,8 @@ public record Topics(
     HashPMap<String, String> namesInMetrics,
     PSortedMap<Integer, Integer> replicaCounts,
     Trash trash,
-    Mirrors mirrors) {
+    Mirrors mirrors,
+    Tables tables) {
   static final Topics NONE =
       new Topics(
           TreePMap.empty(),
@@ -43,7 +46,8 @@ public record Topics(
           HashTreePMap.empty(),
           TreePMap.empty(),
           Trash.EMPTY,
-          Mirrors.NONE);
+          Mirrors.NONE,
+          Tables.NONE);
 
   /// All topics, ordered by name.
   public Collection<Topic> all() {
@@ -95,7 +99,8 @@ public record Topics(
                 : namesInMetrics,
             replicaCounts,
             trash.apply(record),
-            mirrors)
+            mirrors,
+            tables.apply(record))
         .with(Topic.empty(record.name(), record.topicId()), changed);
   }
 
@@ -127,18 +132,24 @@ public record Topics(
             namesInMetrics.minus(TopicNames.inMetrics(topic.name())),
             counts,
             trash.apply(remove, topic, settings),
-            mirrors)
+            mirrors,
+            tables)
         .withoutGoneMirrors();
   }
 
   Topics apply(NoOpRecord record) {
     return new Topics(
-            byName, namesById, namesInMetrics, replicaCounts, trash.apply(record), mirrors)
+            byName, namesById, namesInMetrics, replicaCounts, trash.apply(record), mirrors, tables)
         .withoutGoneMirrors();
   }
 
   Topics withMirrors(Mirrors other) {
-    return new Topics(byName, namesById, namesInMetrics, replicaCounts, trash, other);
+    return new Topics(byName, namesById, namesInMetrics, replicaCounts, trash, other, tables);
+  }
+
+  Topics apply(TableRecord record) {
+    return new Topics(
+        byName, namesById, namesInMetrics, replicaCounts, trash, mirrors, tables.apply(record));
   }
 
   Topics withoutGoneMirrors() {
@@ -150,7 +161,7 @@ public record Topics(
   Topics supportedBy(Nodes nodes) {
     return trash.isEmpty() || nodes.firstWithout(Trash.FEATURE, -1).isEmpty()
         ? this
-        : new Topics(byName, namesById, namesInMetrics, replicaCounts, Trash.EMPTY, mirrors)
+        : new Topics(byName, namesById, namesInMetrics, replicaCounts, Trash.EMPTY, mirrors, tables)
             .withoutGoneMirrors();
   }
 
@@ -169,7 +180,13 @@ public record Topics(
   private Topics with(Topic topic, Set<String> changed) {
     changed.add(topic.name());
     return new Topics(
-        byName.plus(topic.name(), topic), namesById, namesInMetrics, replicaCounts, trash, mirrors);
+        byName.plus(topic.name(), topic),
+        namesById,
+        namesInMetrics,
+        replicaCounts,
+        trash,
+        mirrors,
+        tables);
   }
 
   private Topics with(Topic topic, int index, Partition partition, Set<String> changed) {
@@ -179,7 +196,7 @@ public record Topics(
         old.equals(partition.replicas())
             ? replicaCounts
             : counted(counted(replicaCounts, old, -1), partition.replicas(), 1);
-    return new Topics(byName, namesById, namesInMetrics, counts, trash, mirrors)
+    return new Topics(byName, namesById, namesInMetrics, counts, trash, mirrors, tables)
         .with(topic.with(index, partition), changed);
   }
 
@@ -203,6 +220,7 @@ public record Topics(
           .forEach((index, partition) -> records.add(partition.toRecord(topic.id(), index)));
     }
     records.addAll(mirrors.toRecords());
+    records.addAll(tables.byId().values());
     return records;
   }
 }

@@ -183,6 +183,7 @@ final class AccessTest {
                   DESCRIBE_CALLER,
                   SASL_HANDSHAKE,
                   SASL_AUTHENTICATE,
+                  DESCRIBE_TABLES,
                   LIST_GROUPS,
                   LIST_DELETED_TOPICS,
                   LIST_TRANSACTIONS,

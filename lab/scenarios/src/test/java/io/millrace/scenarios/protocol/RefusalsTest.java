@@ -96,6 +96,7 @@ final class RefusalsTest {
           ApiKey.SASL_AUTHENTICATE,
           ApiKey.DESCRIBE_CALLER,
           ApiKey.DESCRIBE_CLUSTER,
+          ApiKey.DESCRIBE_TABLES,
           ApiKey.LIST_GROUPS,
           ApiKey.LIST_DELETED_TOPICS,
           ApiKey.LIST_TRANSACTIONS,

@@ -9,6 +9,7 @@ import io.millrace.metadata.Trash;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.mirror.Mirrors;
+import io.millrace.metadata.table.Tables;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -92,6 +93,7 @@ public final class SupportedFeatures {
     ranges.put(SchemaSettings.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Mirrors.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Memberships.FEATURE, new FeatureRange((short) 1, (short) 1));
+    ranges.put(Tables.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Trash.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Archive.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Archive.TICKETS_FEATURE, new FeatureRange((short) 1, (short) 1));

@@ -23,6 +23,7 @@ import io.millrace.protocol.message.DeleteAclsResponse;
 import io.millrace.protocol.message.DeleteTopicsResponse;
 import io.millrace.protocol.message.DescribeBalanceResponse;
 import io.millrace.protocol.message.DescribeQuorumResponse;
+import io.millrace.protocol.message.DropTableResponse;
 import io.millrace.protocol.message.ElectLeadersResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.IncrementalAlterConfigsResponse;
@@ -34,6 +35,7 @@ import io.millrace.protocol.message.UnregisterControllerResponse;
 import io.millrace.protocol.message.UpdateFeaturesResponse;
 import io.millrace.protocol.message.WriteDelegationTokenResponse;
 import io.millrace.protocol.message.WriteMirrorResponse;
+import io.millrace.protocol.message.WriteTablesResponse;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
@@ -70,6 +72,8 @@ public final class ControllerResponses {
       case AlterBalanceResponse one -> is(one.errorCode());
       case CheckStopResponse one -> is(one.errorCode());
       case PurgeTopicResponse one -> is(one.errorCode());
+      case WriteTablesResponse one -> is(one.errorCode());
+      case DropTableResponse one -> is(one.errorCode());
       case WriteMirrorResponse one -> is(one.errorCode());
       case AlterTrashResponse one -> is(one.errorCode());
       case UpdateFeaturesResponse one -> is(one.errorCode());

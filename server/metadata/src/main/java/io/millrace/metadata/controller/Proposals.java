@@ -10,11 +10,13 @@ import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.SchemaSettings;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.PendingCommands.Pending;
+import io.millrace.metadata.controller.config.TableRules;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.table.Tables;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -143,7 +145,14 @@ final class Proposals {
             ? Optional.empty()
             : ClientRecords.unsupportingNode(
                     records, speculative, log.quorum().describe().leaderId())
-                .or(() -> SchemaSettings.unsupportingBroker(records, speculative));
+                .or(() -> SchemaSettings.unsupportingBroker(records, speculative))
+                .or(
+                    () ->
+                        records.stream().anyMatch(TableRules::isAbout)
+                            ? speculative
+                                .nodes()
+                                .firstWithout(Tables.FEATURE, log.quorum().describe().leaderId())
+                            : Optional.empty());
     if (older.isPresent()) {
       throw new CommandFailedException(
           ErrorCode.UNSUPPORTED_VERSION,

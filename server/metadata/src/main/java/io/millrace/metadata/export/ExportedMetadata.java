@@ -28,6 +28,7 @@ import io.millrace.metadata.record.ProducerIdsRecord;
 import io.millrace.metadata.record.RegisterBrokerRecord;
 import io.millrace.metadata.record.RegisterControllerRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
+import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.protocol.TopicPartition;
@@ -72,6 +73,7 @@ public final class ExportedMetadata {
           RegisterBrokerRecord.class,
           RegisterControllerRecord.class,
           RemoveTopicRecord.class,
+          TableRecord.class,
           TopicRecord.class);
 
   private static final int SNAPSHOT_EPOCH = 1;

@@ -16,6 +16,8 @@ import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.MirrorRecord;
+import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.table.Tables;
 import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,7 +25,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Groups and mirrors beside nodes that do not know them.
+/// Groups, mirrors and tables beside nodes that do not know them.
 final class OlderNodesTest {
   private final Entropy entropy = new SeededEntropy(1);
   private final TestController controller = new TestController(Clusters.DEFAULTS);
@@ -67,6 +69,15 @@ final class OlderNodesTest {
     assertThat(controller.decide(image, node(2), entropy).answer().message())
         .contains("without mirrors");
     assertThat(controller.decide(image, node(2, Mirrors.FEATURE), entropy).answer())
+        .isEqualTo(Outcome.DONE);
+  }
+
+  @Test
+  void aTableKeepsAnOlderNodeOut() {
+    ClusterImage image = Clusters.apply(ClusterImage.EMPTY, List.of(TableRecord.builder().build()));
+    assertThat(controller.decide(image, node(2), entropy).answer().message())
+        .contains("without tables");
+    assertThat(controller.decide(image, node(2, Tables.FEATURE), entropy).answer())
         .isEqualTo(Outcome.DONE);
   }
 }

@@ -29,6 +29,7 @@ public record TopicSettings(Config broker) {
           "min.insync.replicas",
           "*.replication.throttled.replicas",
           "remote.*",
+          "table.*",
           "local.retention.*",
           "confluent.placement.*",
           "confluent.tier.*");

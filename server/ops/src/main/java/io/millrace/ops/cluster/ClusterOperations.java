@@ -441,6 +441,10 @@ public final class ClusterOperations {
     return new BackupOperations(this, cluster);
   }
 
+  public TableOperations tables() {
+    return new TableOperations(this);
+  }
+
   public MirrorOperations mirrors() {
     return new MirrorOperations(this);
   }

@@ -88,6 +88,7 @@ public record Restore(
       for (RestorePlan.RestoredTopic topic : missing) {
         create(topic, keepsIds ? topic.topic().id() : newId(topic.topic().id()), backup);
       }
+      commit(new RestoredTables(backup, host.entropy()).withoutTopics(plan));
       commit(List.of(ArchiveRecord.builder().build()));
       RestorePlan created = new RestorePlan(missing, List.of());
       return RestoreClusterResponse.builder()
@@ -359,6 +360,7 @@ public record Restore(
               .leaderEpoch(epoch)
               .build());
     }
+    new RestoredTables(backup, host.entropy()).of(restored, id).ifPresent(creation::add);
     // A small topic takes one request.
     if (extents.stream().mapToInt(Restore::weight).sum() > RECORDS_PER_COMMIT) {
       commit(extents);

@@ -18,6 +18,7 @@ import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.ProducerIdsRecord;
+import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.protocol.Uuid;
@@ -72,6 +73,10 @@ public record RestoreMetadata(int brokerId, long brokerEpoch, List<MetadataRecor
             "Topic " + partition.topicId() + " is among the deleted topics. Undelete or purge it");
       }
       records.add(partition);
+    } else if (change instanceof TableRecord table) {
+      if (image.tables().ofTopic(table.topicId()).isEmpty()) {
+        records.add(table);
+      }
     } else if (change instanceof ConfigRecord
         || change instanceof UserScramCredentialRecord
         || change instanceof AccessControlEntryRecord

@@ -89,6 +89,7 @@ final class ConfigRules {
         case TOPIC -> {
           TopicConfigs.check(relevant, brokers);
           RegistryRules.check(image, resource.name(), before, after);
+          TableRules.check(image, brokers, resource.name(), before, relevant);
           TieringRules.check(
               image,
               resource.name(),

@@ -5,6 +5,7 @@ import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.mirror.Mirrors;
+import io.millrace.metadata.table.Tables;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,9 @@ final class FeaturesInUse {
     }
     if (!supported.containsKey(Mirrors.FEATURE) && !image.mirrors().byName().isEmpty()) {
       return refusal(node, "mirrors");
+    }
+    if (!supported.containsKey(Tables.FEATURE) && !image.tables().byId().isEmpty()) {
+      return refusal(node, "tables");
     }
     // Older versions could store ACLs for groups. Their nodes may restart until they are upgraded.
     boolean isUpgraded = image.nodes().firstWithout(Memberships.FEATURE, -1).isEmpty();

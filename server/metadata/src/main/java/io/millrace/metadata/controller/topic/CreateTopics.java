@@ -10,6 +10,7 @@ import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.InvalidConfigException;
 import io.millrace.metadata.config.TopicConfigs;
 import io.millrace.metadata.controller.config.RegistryRules;
+import io.millrace.metadata.controller.config.TableRules;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
@@ -108,7 +109,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
     CreatedTopic create(NewTopic wanted) {
       Outcome outcome = checkName(wanted.name());
       if (outcome.isDone()) {
-        outcome = checkSettings(wanted.settings());
+        outcome = checkSettings(wanted.name(), wanted.settings());
       }
       if (outcome.isDone()) {
         outcome = wanted.assignments().isEmpty() ? checkCounts(wanted) : checkAssignments(wanted);
@@ -157,7 +158,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
       return Outcome.failed(ErrorCode.INVALID_TOPIC_EXCEPTION, message);
     }
 
-    private Outcome checkSettings(List<Setting> settings) {
+    private Outcome checkSettings(String topic, List<Setting> settings) {
       SortedMap<String, String> values = new TreeMap<>();
       for (Setting setting : settings) {
         @Nullable String value = setting.value();
@@ -172,6 +173,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
       }
       try {
         TopicConfigs.check(values, broker);
+        TableRules.check(image, broker, topic, new TreeMap<>(), values);
         return Outcome.DONE;
       } catch (InvalidConfigException e) {
         return Outcome.failed(ErrorCode.INVALID_CONFIG, String.valueOf(e.getMessage()));

@@ -11,6 +11,8 @@ import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
+import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.table.Tables;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
@@ -18,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Deletes a topic for good, whether it exists or is in the trash. Its data in the object store are
-/// removed too.
+/// removed too, and so are its table and those of earlier topics with its name.
 ///
 /// @param name must be that of the topic, because ACLs were checked for it
 public record PurgeTopic(String name, Uuid id) implements Command<Outcome> {
@@ -48,6 +50,13 @@ public record PurgeTopic(String name, Uuid id) implements Command<Outcome> {
             ? RemoveTopicRecord.builder().topicId(id).build()
             : Trash.recordToDrop(id));
     records.addAll(image.archive().recordsToPurge(id, image.offset()));
+    for (TableRecord table : image.tables().byId().values()) {
+      boolean isOfGoneNamesake =
+          table.topic().equals(name) && !image.topics().isKept(table.topicId());
+      if (!table.isDropped() && (table.topicId().equals(id) || isOfGoneNamesake)) {
+        records.add(Tables.recordToDrop(table));
+      }
+    }
     return new Decision<>(records, Outcome.DONE);
   }
 }

@@ -1,0 +1,103 @@
+package io.millrace.iceberg;
+
+import io.millrace.iceberg.metadata.Commits;
+import io.millrace.iceberg.metadata.Folder;
+import io.millrace.iceberg.metadata.Head;
+import io.millrace.iceberg.metadata.Manifests;
+import io.millrace.iceberg.metadata.Manifests.Entry;
+import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.table.Position;
+import io.millrace.metadata.table.Tables;
+import io.millrace.tables.column.KafkaColumns;
+import io.millrace.tables.state.Warehouse.LostFile;
+import io.millrace.tables.work.TableServices;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import org.apache.iceberg.ManifestFile;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Continues another cluster's table in a folder of this one, and leaves the original as it is:
+/// that cluster may still run. The copy has exactly the rows within its positions. It borrows the
+/// files that have no others, and the upkeep copies those later.
+record Fork(TableServices services, TableRecord original) {
+  private static final Logger LOG = LoggerFactory.getLogger(Fork.class);
+
+  /// @param empty the new table, without metadata
+  void run(TableRecord empty) throws IOException, InterruptedException {
+    Head source = source();
+    Head head = Head.create(empty.id(), empty.location(), source.columns());
+    Folder folder = Folder.of(services, empty);
+    Rewriter rewriter = new Rewriter(services, folder, source.columns());
+    SortedMap<Integer, Position> positions = Position.allOf(original);
+    List<ManifestFile> manifests = new ArrayList<>();
+    List<Entry> all = new ArrayList<>();
+    for (ManifestFile manifest : Manifests.current(services.warehouse(), source)) {
+      List<Entry> files = new ArrayList<>();
+      for (Entry entry : Manifests.read(services.warehouse(), source, manifest)) {
+        for (Entry kept :
+            mayHaveLaterRows(entry)
+                ? rewriter.merge(List.of(entry), row -> isWithin(positions, row))
+                : List.of(entry)) {
+          files.add(Entry.added(kept.file()));
+          all.add(Entry.added(kept.file().copyWithoutStats()));
+        }
+      }
+      manifests.addAll(Manifests.write(folder, head, Manifests.Kind.BORROWED, files));
+    }
+    if (!all.isEmpty()) {
+      Manifests.addSnapshot(folder, head, manifests, all, services.clock().wallMs());
+    }
+    TableRecord table =
+        Commits.store(
+            services,
+            empty,
+            head,
+            empty.toBuilder()
+                .partitions(original.partitions())
+                .badRecords(original.badRecords())
+                .missedOffsets(original.missedOffsets())
+                .lostOffsets(original.lostOffsets())
+                .isDue(!all.isEmpty())
+                .isCopying(!all.isEmpty()));
+    if (services.state().tryWrite(Tables.next(original).isRemoved(true).build(), table)) {
+      Commits.writeHint(services, table);
+      LOG.info(
+          "Table {} continues at {}, and copies its files from {}",
+          table.topic(),
+          table.location(),
+          original.location());
+    }
+  }
+
+  /// The other cluster may have swept the version that this one knows. A later one has its rows.
+  private Head source() throws IOException, InterruptedException {
+    try {
+      return Head.read(services.warehouse(), original.metadata());
+    } catch (LostFile e) {
+      Head later = Head.read(services.warehouse(), Commits.readHint(services, original));
+      if (later.sequence() < original.sequence()) {
+        throw e;
+      }
+      return later;
+    }
+  }
+
+  private boolean mayHaveLaterRows(Entry entry) {
+    return entry.sequence() > original.sequence()
+        || (original.cutOffset() >= 0
+            && Rewriter.bound(entry.file().upperBounds(), KafkaColumns.OFFSET, Long.MAX_VALUE)
+                >= original.cutOffset());
+  }
+
+  private static boolean isWithin(SortedMap<Integer, Position> positions, @Nullable Object[] row) {
+    return positions
+        .getOrDefault((int) KafkaColumns.number(row, KafkaColumns.PARTITION), Position.START)
+        .contains(
+            (int) KafkaColumns.number(row, KafkaColumns.LEADER_EPOCH),
+            KafkaColumns.number(row, KafkaColumns.OFFSET));
+  }
+}

@@ -1,0 +1,5 @@
+/// The metadata files and manifests of tables, and their commits.
+@NullMarked
+package io.millrace.iceberg.metadata;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,62 @@
+package io.millrace.tiering.restore;
+
+import io.millrace.host.Entropy;
+import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.metadata.record.PartitionArchiveRecord.Undone;
+import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.table.Position;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The tables that a restore brings back. They still name the old archive, so the new cluster
+/// continues them in copies.
+record RestoredTables(Backup backup, Entropy entropy) {
+  /// The table of a topic, without the records that the restored topic lacks or has aborted.
+  Optional<TableRecord> of(RestorePlan.RestoredTopic topic, Uuid newId) {
+    return backup.image().tables().ofTopic(topic.topic().id()).map(each -> cut(each, topic, newId));
+  }
+
+  private TableRecord cut(TableRecord table, RestorePlan.RestoredTopic topic, Uuid newId) {
+    List<TableRecord.TablePartition> partitions = new ArrayList<>();
+    long lowest = table.cutOffset() < 0 ? Long.MAX_VALUE : table.cutOffset();
+    for (TableRecord.TablePartition each : table.partitions()) {
+      long end = agreedEnd(table, each.index(), topic.partitions().get(each.index()));
+      partitions.add(new Position(each.epochs()).cutAt(end).toRecord(each.index()));
+      lowest = partitions.getLast().equals(each) ? lowest : Math.min(lowest, end);
+    }
+    return renewed(table)
+        .topicId(newId)
+        .topic(topic.topic().name())
+        .partitions(partitions)
+        .cutOffset(lowest == Long.MAX_VALUE ? -1 : lowest)
+        .build();
+  }
+
+  /// The offset up to which the restored partition has what the old one had.
+  private long agreedEnd(TableRecord table, int index, PartitionArchive restored) {
+    List<Undone> earlier = backup.image().archive().of(table.topicId(), index).restored().undone();
+    return restored.restored().undone().stream()
+        .filter(each -> earlier.stream().noneMatch(old -> old.firstOffset() == each.firstOffset()))
+        .mapToLong(Undone::firstOffset)
+        .reduce(restored.restored().end(), Math::min);
+  }
+
+  /// The tables of deleted topics, if everything is restored.
+  List<TableRecord> withoutTopics(RestorePlan plan) {
+    Set<Uuid> restored =
+        plan.topics().stream().map(each -> each.topic().id()).collect(Collectors.toSet());
+    return backup.image().tables().byId().values().stream()
+        .filter(_ -> backup.choice().topics().isEmpty())
+        .filter(each -> !each.isDropped() && !restored.contains(each.topicId()))
+        .map(each -> renewed(each).build())
+        .toList();
+  }
+
+  private TableRecord.Builder renewed(TableRecord table) {
+    return table.toBuilder().id(new Uuid(entropy.nextLong(), entropy.nextLong()));
+  }
+}
