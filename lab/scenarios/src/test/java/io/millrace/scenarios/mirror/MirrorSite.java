@@ -178,7 +178,7 @@ public final class MirrorSite {
     return AlterMirrorRequest.builder().name(MIRROR).action(action).quietMs(1_000);
   }
 
-  static AlterMirrorRequest.Builder command(String action, MirrorSite source) {
+  public static AlterMirrorRequest.Builder command(String action, MirrorSite source) {
     return command(action).bootstrap(source.bootstrap());
   }
 
@@ -234,7 +234,7 @@ public final class MirrorSite {
     return ask(client -> mirrors(client).verify(described)).differences();
   }
 
-  void await(String what, BooleanSupplier condition) {
+  public void await(String what, BooleanSupplier condition) {
     await(() -> what, condition);
   }
 
@@ -255,7 +255,7 @@ public final class MirrorSite {
   }
 
   /// Waits until a round that has begun after now has taken effect.
-  void awaitCopied() {
+  public void awaitCopied() {
     long since = simulation.nanos();
     await(
         "all is copied",
@@ -266,7 +266,7 @@ public final class MirrorSite {
         });
   }
 
-  void create(String topic, int partitions, String... settings) {
+  public void create(String topic, int partitions, String... settings) {
     var wanted =
         new NewTopic(topic, partitions, cluster.nodes().size(), InProcessBroker.settings(settings));
     run(
@@ -282,7 +282,7 @@ public final class MirrorSite {
         });
   }
 
-  void set(String topic, String... settings) {
+  public void set(String topic, String... settings) {
     Map<String, Optional<String>> changes = new TreeMap<>();
     InProcessBroker.settings(settings)
         .forEach((setting, value) -> changes.put(setting, Optional.of(value)));
@@ -290,7 +290,7 @@ public final class MirrorSite {
   }
 
   /// Writes to the first partition, each value in a batch of its own and as its own key.
-  void write(String topic, String... values) {
+  public void write(String topic, String... values) {
     run(
         client ->
             List.of(values)
@@ -300,7 +300,7 @@ public final class MirrorSite {
   }
 
   /// The committed records, by partition and offset.
-  List<StoredRecord<String, String>> records(String topic) {
+  public List<StoredRecord<String, String>> records(String topic) {
     List<StoredRecord<String, String>> all = new ArrayList<>();
     run(
         client -> {
@@ -327,7 +327,7 @@ public final class MirrorSite {
     run(client -> client.admin().groups().seek(group, Map.of(partition, offset)));
   }
 
-  void cutFrom(MirrorSite other) {
+  public void cutFrom(MirrorSite other) {
     cluster
         .nodes()
         .forEach(

@@ -1,5 +1,6 @@
 package io.millrace.scenarios.swarm;
 
+import io.millrace.broker.fixture.ClientWire;
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ProductClients;
 import io.millrace.broker.fixture.SimulatedCluster;
@@ -57,7 +58,13 @@ final class Site {
   }
 
   /// @param name the prefix of its host names
-  Site(Simulation simulation, String name, Shape shape, Map<String, String> settings) {
+  /// @param bugs change what its nodes tell each other
+  Site(
+      Simulation simulation,
+      String name,
+      Shape shape,
+      Map<String, String> settings,
+      List<Tap> bugs) {
     this.simulation = simulation;
     this.shape = shape;
     this.settings = new TreeMap<>(settings);
@@ -72,7 +79,11 @@ final class Site {
             new SimulatedCluster.Seams() {
               @Override
               public Host host(Host host, Supplier<ClusterImage> image) {
-                return host.with(new OwnNetwork(host.net(), name));
+                return host.with(
+                    new OwnNetwork(
+                        bugs.isEmpty() ? host.net() : new ClientWire(host, bugs),
+                        host.net(),
+                        name));
               }
             });
     this.clients = new ProductClients(cluster.addresses());
@@ -80,7 +91,7 @@ final class Site {
   }
 
   /// The metadata of a copied cluster have the addresses of the original.
-  private record OwnNetwork(Net net, String prefix) implements Net {
+  private record OwnNetwork(Net outgoing, Net net, String prefix) implements Net {
     @Override
     public Listener listen(Endpoint endpoint) throws IOException {
       return net.listen(endpoint);
@@ -91,7 +102,7 @@ final class Site {
       if (!endpoint.host().startsWith(prefix)) {
         throw new NoRouteToHostException(endpoint + " is in another network");
       }
-      return net.connect(endpoint, deadline);
+      return outgoing.connect(endpoint, deadline);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.scenarios.swarm;
 
+import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedLog;
@@ -66,6 +67,10 @@ public final class SwarmRun {
         && world.simulation().seed() % 2 == 0) {
       features.add(new MirrorFeature(world));
     }
+    if (world.simulation().seed() >= TablesFeature.FIRST_SEED
+        && features.stream().anyMatch(StoreFeature.class::isInstance)) {
+      features.add(new TablesFeature(world));
+    }
     SortedMap<String, SimulatedProgram.Body> bodies =
         new TreeMap<>(Map.of(OPERATOR, this::operate));
     for (Feature feature : features) {
@@ -91,12 +96,17 @@ public final class SwarmRun {
   }
 
   public static SimulatedSeeds.Result run(long seed) {
+    return run(seed, List.of());
+  }
+
+  /// @param bugs change what the nodes tell each other
+  static SimulatedSeeds.Result run(long seed, List<Tap> bugs) {
     return SimulatedSeeds.replayable(
         SwarmTest.class,
         seed,
         () -> {
           try (Simulation simulation = new Simulation(seed).limitSteps(MAX_STEPS)) {
-            World world = new World(simulation);
+            World world = new World(simulation, bugs);
             try {
               return SimulatedLog.listen(world::onLogLine, new SwarmRun(world)::run);
             } catch (AssertionError | RuntimeException e) {

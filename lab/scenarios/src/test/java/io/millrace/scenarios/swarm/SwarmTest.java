@@ -1,8 +1,17 @@
 package io.millrace.scenarios.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.SimulatedSeeds;
+import io.millrace.metadata.log.RecordFrame;
+import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.table.Position;
+import io.millrace.protocol.message.WriteTablesRequest;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,5 +30,70 @@ class SwarmTest {
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)
   void aMirrorFollows() {
     assertThat(SwarmRun.run(MirrorFeature.FIRST_SEED).summary()).contains("mirror audit");
+  }
+
+  @Test
+  @Timeout(SimulatedSeeds.LIMIT_SECONDS)
+  void tablesFollow() {
+    assertThat(SwarmRun.run(TablesFeature.FIRST_SEED + 3).summary()).contains("table audit");
+  }
+
+  /// Changes the commits of tables on their way to a controller on another node.
+  private static void assertFound(String anomaly, UnaryOperator<TableRecord> bug) {
+    Tap tap =
+        exchange -> {
+          if (exchange.request() instanceof WriteTablesRequest request) {
+            var changes =
+                request.changes().stream()
+                    .map(
+                        each ->
+                            bug.apply((TableRecord) RecordFrame.unframe(each.frame().duplicate())))
+                    .map(
+                        each ->
+                            WriteTablesRequest.TableChange.builder()
+                                .frame(RecordFrame.frame(each))
+                                .build())
+                    .toList();
+            exchange.changeRequest(request.toBuilder().changes(changes).build());
+          }
+        };
+    assertThat(
+            LongStream.range(TablesFeature.FIRST_SEED, TablesFeature.FIRST_SEED + 40)
+                .mapToObj(seed -> catchThrowable(() -> SwarmRun.run(seed, List.of(tap))))
+                .anyMatch(failure -> String.valueOf(failure).contains(anomaly)))
+        .as("a seed finds '%s'", anomaly)
+        .isTrue();
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(SimulatedSeeds.LIMIT_SECONDS)
+  void filesThatAreCommittedWithoutTheirPositionsAreFound() {
+    assertFound("is in its table twice", table -> withEnds(table, -1));
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(SimulatedSeeds.LIMIT_SECONDS)
+  void positionsBeyondTheCommittedFilesAreFound() {
+    assertFound("is in its topic, but its table has null", table -> withEnds(table, 3));
+  }
+
+  /// Shifts the positions of every other commit.
+  private static TableRecord withEnds(TableRecord table, int shift) {
+    return table.version() % 2 == 0
+        ? table
+        : table.toBuilder()
+            .partitions(
+                table.partitions().stream()
+                    .map(
+                        each ->
+                            new Position(each.epochs())
+                                .after(
+                                    each.epochs().getLast().epoch(),
+                                    each.epochs().getLast().endOffset() + shift)
+                                .toRecord(each.index()))
+                    .toList())
+            .build();
   }
 }

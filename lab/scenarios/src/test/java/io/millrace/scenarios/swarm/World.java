@@ -1,5 +1,6 @@
 package io.millrace.scenarios.swarm;
 
+import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedLog;
 import io.millrace.client.Client;
@@ -42,6 +43,7 @@ final class World {
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final Simulation simulation;
+  private final List<Tap> bugs;
   private final Dice dice;
   private final Ledger ledger;
   private final List<Feature> features = new ArrayList<>();
@@ -53,7 +55,8 @@ final class World {
   private int sites;
   private boolean isAttending;
 
-  World(Simulation simulation) {
+  World(Simulation simulation, List<Tap> bugs) {
+    this.bugs = bugs;
     this.simulation = simulation;
     this.dice = new Dice(simulation.seed() * 7919 + 21);
     this.ledger = new Ledger(simulation::nanos);
@@ -108,7 +111,7 @@ final class World {
   Site build(Site.Shape shape, Map<String, String> settings) {
     String name = "site" + ++sites + "-";
     note(name + " is " + shape);
-    return new Site(simulation, name, shape, settings);
+    return new Site(simulation, name, shape, settings, bugs);
   }
 
   /// Starts a new cluster, and waits until it serves.

@@ -1,0 +1,107 @@
+package io.millrace.scenarios.tables;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.simulator.Simulation;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.stream.IntStream;
+import org.apache.avro.file.DataFileStream;
+import org.apache.avro.generic.GenericDatumReader;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What a table writes to the store, and what it leaves there.
+@Tag("slow")
+final class TableFilesTest {
+  @AutoClose private final Simulation simulation = new Simulation(1);
+
+  @Test
+  void filesThatFillTheBufferAreNotMergedAgainHoweverWellTheyCompress() {
+    TableSite east = new TableSite(simulation, "east", 1, "table.buffer.bytes", "400000");
+    east.create("a", 1);
+    east.site.write(
+        "a", IntStream.range(0, 50).mapToObj(i -> "v".repeat(10_000) + i).toArray(String[]::new));
+    east.awaitRows("a", 50);
+    east.pass(50);
+    long sequence = east.record("a").sequence();
+    east.pass(50);
+    assertThat(east.record("a").sequence()).isEqualTo(sequence);
+    assertThat(east.read("a").files()).hasSizeGreaterThan(2);
+    assertThat(east.rows("a")).isEqualTo(east.records("a"));
+  }
+
+  @Test
+  void theValuesOfADroppedDayLeaveTheStatisticsToo() throws IOException {
+    TableSite east = new TableSite(simulation, "east", 1);
+    east.create("a", 1, "table.snapshot.retention.ms", "0", "table.retention.ms", "0");
+    east.site.write("a", "secret");
+    east.awaitRows("a", 1);
+    assertThat(manifests(east)).contains("secret");
+    east.site.cluster.node(1).host().jumpWallClock(Duration.ofDays(2));
+    east.awaitRows("a", 0);
+    east.pass(70);
+    assertThat(manifests(east)).doesNotContain("secret");
+  }
+
+  @Test
+  void aLostFileOfAnEarlierVersionDoesNotEndTheSweeps() {
+    TableSite east = new TableSite(simulation, "east", 1);
+    east.create("a", 1);
+    east.site.write("a", "x");
+    east.awaitRows("a", 1);
+    east.site.await("a version is marked", () -> !east.record("a").markedMetadata().isEmpty());
+    east.site.write("a", "y");
+    east.awaitRows("a", 2);
+    String marked = east.record("a").markedMetadata();
+    assertThat(marked).isNotEqualTo(east.record("a").metadata());
+    String key = east.files().stream().filter(marked::endsWith).findFirst().orElseThrow();
+    east.store.remove(key);
+    String orphan = key.replaceFirst("[^/]+$", "1-0000000000000000.parquet");
+    east.store.write(orphan, new byte[1]);
+    east.pass(70);
+    assertThat(east.files()).doesNotContain(orphan);
+    assertThat(east.rows("a")).isEqualTo(east.records("a"));
+  }
+
+  private static String manifests(TableSite site) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (String key : site.files()) {
+      if (key.endsWith(".avro")) {
+        try (var entries =
+            new DataFileStream<>(
+                new ByteArrayInputStream(site.store.read(key)), new GenericDatumReader<>())) {
+          entries.forEach(text::append);
+        }
+      }
+    }
+    return text.toString();
+  }
+
+  @Test
+  void failedAttemptsToContinueARestoredTableLeaveNothingThatADropMisses() {
+    TableSite east = new TableSite(simulation, "east", 1);
+    east.create("a", 1);
+    for (int rows = 1; rows <= 2; rows++) {
+      east.site.write("a", "x");
+      east.awaitRows("a", rows);
+    }
+    east.pass(5);
+    east.site.cluster.node(1).crash();
+    String last =
+        Collections.max(east.files().stream().filter(key -> key.endsWith("loose.avro")).toList());
+    byte[] content = east.store.read(last);
+    east.store.remove(last);
+    TableSite west = new TableSite(simulation, "west", 1);
+    west.restoreFrom(east, -1);
+    west.site.await("some attempts have failed", () -> west.files().size() > 2);
+    east.store.write(last, content);
+    west.awaitRows("a", 2);
+    west.site.run(client -> client.admin().topics().purge("a"));
+    west.site.await("all is erased", () -> west.site.cluster.image().tables().byId().isEmpty());
+    assertThat(west.files()).isEmpty();
+  }
+}
