@@ -210,6 +210,9 @@ for (const { topic, format, first, breaking, second, ids, problem } of [
 await open('Mirrors');
 await page.getByText('This cluster has no mirrors.').waitFor();
 
+await open('Tables');
+await page.getByText('No topic has a table.').waitFor();
+
 await open('Quotas');
 await fill('Client ID', 'loader');
 await fill('Limit', '1000000');

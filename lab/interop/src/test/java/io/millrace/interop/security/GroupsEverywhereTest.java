@@ -34,6 +34,7 @@ import io.millrace.rest.RestApi;
 import io.millrace.schema.Registry;
 import io.millrace.schema.model.SchemaType;
 import io.millrace.security.sasl.Credentials;
+import io.millrace.tables.node.Catalog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
@@ -247,13 +248,20 @@ final class GroupsEverywhereTest {
     String cluster = Web.find("'cluster_id':'([^']+)", web.get("/v3/clusters", headers));
     int schema = register(admin);
     for (String route :
-        Stream.of(List.of("GET /metrics"), RestApi.routes(), RegistryApi.routes(), Console.routes())
+        Stream.of(
+                List.of("GET /metrics"),
+                RestApi.routes(),
+                RegistryApi.routes(),
+                Console.routes(),
+                Catalog.routes())
             .flatMap(List::stream)
             .toList()) {
       String[] parts = route.split(" ", 2);
       String path =
           parts[1]
               .replace("{topic}", TOPIC)
+              .replace("{table}", TOPIC)
+              .replace("{namespace}", "topics")
               .replace("{subject}", "guarded-value")
               .replace("{cluster}", cluster)
               .replace("{group}", "queue")
@@ -267,7 +275,7 @@ final class GroupsEverywhereTest {
               .method(
                   parts[0],
                   HttpRequest.BodyPublishers.ofString(
-                      parts[0].equals("GET") ? "" : body(route).replace('\'', '"')));
+                      parts[0].matches("GET|HEAD") ? "" : body(route).replace('\'', '"')));
       var response = web.http().send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
       try (InputStream in = response.body()) {
         String text =
@@ -336,6 +344,8 @@ final class GroupsEverywhereTest {
     GET /api/deleted-topics, GET /api/deletion, GET /api/groups, GET /api/lacking, GET /api/nodes,
     GET /api/whoami, POST /api/undelete-topic, GET /brokers, GET /v3/clusters, GET /config,
     GET /contexts, GET /mode, GET /schemas/types, GET /schemas/guids/{guid},
-    GET /schemas/guids/{guid}/ids
+    GET /schemas/guids/{guid}/ids, DESCRIBE_TABLES, GET /api/tables, GET /iceberg/v1/config,
+    GET /iceberg/v1/namespaces, GET /iceberg/v1/namespaces/{namespace},
+    HEAD /iceberg/v1/namespaces/{namespace}, GET /iceberg/v1/namespaces/{namespace}/tables
     """;
 }

@@ -231,6 +231,9 @@ final class AdministrationWithKafkaTest {
             "remove m")) {
       assertThat(refusal("mirror " + command)).contains("has no mirrors");
     }
+    for (String command : List.of("list", "status", "drop t --yes")) {
+      assertThat(refusal("table " + command)).contains("has no tables");
+    }
     for (String command : List.of("whoami", "user join bob ops", "user leave bob ops")) {
       assertThat(refusal(command)).contains("UNSUPPORTED_VERSION");
     }
