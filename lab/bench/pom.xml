@@ -71,6 +71,10 @@
       <artifactId>millrace-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-formats</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

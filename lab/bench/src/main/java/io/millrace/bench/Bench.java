@@ -2,6 +2,7 @@ package io.millrace.bench;
 
 import io.millrace.bench.mirror.MirrorCommand;
 import io.millrace.bench.store.StoreCommand;
+import io.millrace.bench.tables.TablesCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -13,7 +14,8 @@ import picocli.CommandLine.Command;
       CompareCommand.class,
       ChartCommand.class,
       StoreCommand.class,
-      MirrorCommand.class
+      MirrorCommand.class,
+      TablesCommand.class
     },
     mixinStandardHelpOptions = true)
 public final class Bench {
