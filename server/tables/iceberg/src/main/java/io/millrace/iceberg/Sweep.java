@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each sweep marks the current version. The next one deletes what was begun before that version,
 /// and belongs neither to it nor to the current one. First it raises the floor, so that no such
-/// file can still be committed. So no clock decides, and a query has a whole interval to end.
+/// file can still be committed. So no clock decides, and a query has a whole interval to end. A
+/// commit that was begun before the mark lowers it, because the versions that stay have its files.
 record Sweep(TableServices services, TableRecord table) {
   private static final Logger LOG = LoggerFactory.getLogger(Sweep.class);
 
@@ -36,14 +37,21 @@ record Sweep(TableServices services, TableRecord table) {
     Set<String> missing = new TreeSet<>(needed);
     missing.removeIf(file -> !folder.has(file));
     boolean mayDelete = addMarkedFiles(needed);
+    // Even if the mark is lowered, no version stays that is older than the marked one.
+    long firstMetadata =
+        table.markedMetadata().isEmpty()
+            ? table.markedVersion()
+            : Math.max(table.markedVersion(), Warehouse.versionOf(table.markedMetadata()) + 1);
     List<String> metadata = new ArrayList<>();
     List<String> others = new ArrayList<>();
     warehouse.list(
         table.location(),
         file -> {
           missing.remove(file);
-          if (Warehouse.versionOf(file) < table.markedVersion() && !needed.contains(file)) {
-            (file.endsWith(Head.ENDING) ? metadata : others).add(file);
+          boolean isMetadata = file.endsWith(Head.ENDING);
+          long bound = isMetadata ? firstMetadata : table.markedVersion();
+          if (Warehouse.versionOf(file) < bound && !needed.contains(file)) {
+            (isMetadata ? metadata : others).add(file);
           }
         });
     String problem =

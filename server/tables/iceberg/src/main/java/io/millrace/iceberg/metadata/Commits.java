@@ -41,7 +41,9 @@ public record Commits(TableServices services, TableRecord began) {
       if (next.isEmpty()) {
         return false;
       }
-      TableRecord record = store(services, table, head, next.get());
+      // The next sweep would take older files for garbage as soon as a merge has replaced them.
+      long mark = Math.min(table.markedVersion(), began.version());
+      TableRecord record = store(services, table, head, next.get().markedVersion(mark));
       if (services.state().tryWrite(record)) {
         writeHint(services, record);
         return true;
