@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The tables that a restore brings back. They still name the old archive, so the new cluster
-/// continues them in copies.
+/// The tables that a restore brings back. They name no archive, so the new cluster continues them
+/// in copies.
 record RestoredTables(Backup backup, Entropy entropy) {
   /// The table of a topic, without the records that the restored topic lacks or has aborted.
   Optional<TableRecord> of(RestorePlan.RestoredTopic topic, Uuid newId) {
@@ -56,7 +56,11 @@ record RestoredTables(Backup backup, Entropy entropy) {
         .toList();
   }
 
+  /// The old archive may be this cluster's, if the backup is of one that was restored from it. Two
+  /// tables would then own one folder, and sweep each other's files.
   private TableRecord.Builder renewed(TableRecord table) {
-    return table.toBuilder().id(new Uuid(entropy.nextLong(), entropy.nextLong()));
+    return table.toBuilder()
+        .id(new Uuid(entropy.nextLong(), entropy.nextLong()))
+        .archive(Uuid.ZERO);
   }
 }
