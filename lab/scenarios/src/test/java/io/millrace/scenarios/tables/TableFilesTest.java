@@ -2,11 +2,15 @@ package io.millrace.scenarios.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.record.TableRecord;
 import io.millrace.simulator.Simulation;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.avro.file.DataFileStream;
 import org.apache.avro.generic.GenericDatumReader;
@@ -84,6 +88,19 @@ final class TableFilesTest {
   @Test
   void failedAttemptsToContinueARestoredTableLeaveNothingThatADropMisses() {
     TableSite east = new TableSite(simulation, "east", 1);
+    Runnable repair = stopAndHideAManifest(east);
+    TableSite west = new TableSite(simulation, "west", 1);
+    west.restoreFrom(east, -1);
+    west.site.await("some attempts have failed", () -> west.files().size() > 2);
+    repair.run();
+    west.awaitRows("a", 2);
+    west.site.run(client -> client.admin().topics().purge("a"));
+    west.site.await("all is erased", () -> west.site.cluster.image().tables().byId().isEmpty());
+    assertThat(west.files()).isEmpty();
+  }
+
+  /// Gives a cluster a table that no restore can continue, and returns what repairs it.
+  private static Runnable stopAndHideAManifest(TableSite east) {
     east.create("a", 1);
     for (int rows = 1; rows <= 2; rows++) {
       east.site.write("a", "x");
@@ -95,13 +112,66 @@ final class TableFilesTest {
         Collections.max(east.files().stream().filter(key -> key.endsWith("loose.avro")).toList());
     byte[] content = east.store.read(last);
     east.store.remove(last);
+    return () -> east.store.write(last, content);
+  }
+
+  @Test
+  void droppingARestoredTableThatCouldNotContinueDeletesTheAttempts() {
+    TableSite east = new TableSite(simulation, "east", 1);
+    var _ = stopAndHideAManifest(east);
+    List<String> original = east.files();
     TableSite west = new TableSite(simulation, "west", 1);
     west.restoreFrom(east, -1);
     west.site.await("some attempts have failed", () -> west.files().size() > 2);
-    east.store.write(last, content);
-    west.awaitRows("a", 2);
     west.site.run(client -> client.admin().topics().purge("a"));
     west.site.await("all is erased", () -> west.site.cluster.image().tables().byId().isEmpty());
     assertThat(west.files()).isEmpty();
+    assertThat(east.files()).isEqualTo(original);
+  }
+
+  @Test
+  void aTableThatIsRestoredBackIntoItsFirstClusterGetsItsOwnFolder() {
+    TableSite east = new TableSite(simulation, "east", 1, "deleted.topic.retention.ms", "0");
+    Runnable repair = stopAndHideAManifest(east);
+    TableSite west = new TableSite(simulation, "west", 1);
+    west.restoreFrom(east, -1);
+    west.pass(30);
+    west.site.cluster.node(1).crash();
+    repair.run();
+    east.site.cluster.node(1).restart();
+    east.pass(30);
+    String detached = east.record("a").location();
+    // Only the second restore gives the topic a new id, and so a second table.
+    for (int i = 0; i < 2; i++) {
+      east.site.run(client -> client.admin().topics().delete("a"));
+      east.restoreFrom(west, -1);
+    }
+    east.site.write("a", "z");
+    east.awaitRows("a", 3);
+    assertThat(east.record("a").location()).isNotEqualTo(detached);
+  }
+
+  /// A restore to a time relies on that. Other brokers' rounds go on while the keeper sweeps.
+  @Test
+  void aVersionThatASweepLeavesHasItsFiles() {
+    TableSite east = new TableSite(simulation, "east", 2);
+    east.create("a", 2, "table.snapshot.max", "1");
+    east.awaitRows("a", 0);
+    east.store.setLatency(Duration.ofMillis(200));
+    Map<String, TableRecord> versions = new TreeMap<>();
+    for (int i = 0; i < 90; i++) {
+      east.send("a", 0, new byte[] {1});
+      east.send("a", 1, new byte[] {1});
+      east.pass(1);
+      TableRecord table = east.record("a");
+      versions.put(table.metadata().substring(table.metadata().indexOf("tables/")), table);
+      if (i % 10 == 9) {
+        versions.keySet().retainAll(east.files());
+        for (TableRecord each : versions.values()) {
+          assertThat(StoredTable.read(simulation, east.store.address(), each).rows())
+              .hasSize((int) each.rows());
+        }
+      }
+    }
   }
 }

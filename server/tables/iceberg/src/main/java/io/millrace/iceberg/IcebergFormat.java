@@ -12,9 +12,7 @@ import io.millrace.tables.column.KafkaColumns;
 import io.millrace.tables.work.TableFormat;
 import io.millrace.tables.work.TableServices;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,16 +39,9 @@ public final class IcebergFormat implements TableFormat {
   @Override
   public void fork(TableServices services, TableRecord table)
       throws IOException, InterruptedException {
-    // All attempts use one folder, where sweeps and a drop find the rows that failed ones have
-    // left.
-    UUID hash =
-        UUID.nameUUIDFromBytes(
-            (table.id() + " " + services.image().archive().state().id())
-                .getBytes(StandardCharsets.UTF_8));
-    Uuid id = new Uuid(hash.getMostSignificantBits(), hash.getLeastSignificantBits());
     new Fork(services, table)
         .run(
-            empty(services, id, table.topicId(), table.topic())
+            empty(services, services.forkIdOf(table), table.topicId(), table.topic())
                 .createdMs(table.createdMs())
                 .retentionMs(table.retentionMs())
                 .build());

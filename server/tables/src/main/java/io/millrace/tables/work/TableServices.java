@@ -15,8 +15,10 @@ import io.millrace.protocol.Uuid;
 import io.millrace.tables.state.TableState;
 import io.millrace.tables.state.Warehouse;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /// What the work for tables shares on a broker.
 public record TableServices(
@@ -84,6 +86,15 @@ public record TableServices(
   public boolean owns(TableRecord table) throws IOException {
     return table.archive().equals(image().archive().state().id())
         && warehouse.has(table.location());
+  }
+
+  /// The id under which this cluster continues a table that it does not own. All attempts so use
+  /// one folder, where sweeps and a drop find the rows that failed ones have left.
+  public Uuid forkIdOf(TableRecord table) {
+    UUID hash =
+        UUID.nameUUIDFromBytes(
+            (table.id() + " " + image().archive().state().id()).getBytes(StandardCharsets.UTF_8));
+    return new Uuid(hash.getMostSignificantBits(), hash.getLeastSignificantBits());
   }
 
   /// The heap for the open files of one table, and so the largest file.

@@ -115,15 +115,16 @@ record Turn(TableServices services, long firstTicket) {
       return interval.dividedBy(4);
     }
     boolean isOwn = services.owns(table);
-    if (isOwn) {
-      List<String> files = new ArrayList<>();
-      services.warehouse().list(table.location(), files::add);
-      services.warehouse().delete(files);
-    }
+    // Of another cluster's table, this one has only what its attempts to fork it have left.
+    String folder =
+        isOwn
+            ? table.location()
+            : services.warehouse().locationOf(table.topic(), services.forkIdOf(table));
+    List<String> files = new ArrayList<>();
+    services.warehouse().list(folder, files::add);
+    services.warehouse().delete(files);
     boolean isWritten =
-        services
-            .state()
-            .tryWrite(Tables.next(table).sweptMs(nowMs).isRemoved(!isFirst || !isOwn).build());
+        services.state().tryWrite(Tables.next(table).sweptMs(nowMs).isRemoved(!isFirst).build());
     if (isWritten && isFirst) {
       LOG.info(
           "Table {} is dropped. Its files at {} {}",
