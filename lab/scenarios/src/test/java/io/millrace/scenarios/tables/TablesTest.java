@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.broker.fixture.SimulatedCluster.Node;
+import io.millrace.client.admin.NewTopic;
 import io.millrace.client.record.NewRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.scenarios.mirror.MirrorSite;
@@ -184,6 +185,33 @@ final class TablesTest {
     east.awaitRows("a", 3);
     assertThat(east.rows("a")).containsExactly("0@0=x", "0@1=lost", "0@1=new");
     assertThat(east.status("a").lostOffsets()).isEqualTo(1);
+  }
+
+  @Test
+  void recordsThatASecondUncleanElectionRevivesGetRows() {
+    TableSite east =
+        new TableSite(simulation, "east", 3, "backup.enable", "false", "balancer.enable", "false");
+    var settings = Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1");
+    east.site.run(client -> client.admin().topics().create(new NewTopic("a", 1, 2, settings)));
+    east.pass(2);
+    List<Integer> replicas =
+        east.site.cluster.image().topic("a").orElseThrow().partitions().get(0).replicas();
+    Node first = east.site.cluster.node(replicas.getFirst());
+    Node second = east.site.cluster.node(replicas.getLast());
+    second.crash();
+    east.pass(15);
+    east.site.write("a", "old", "older");
+    first.crash();
+    second.restart();
+    east.pass(15);
+    east.site.set("a", "table.enable", "true");
+    east.site.write("a", "new");
+    east.awaitRows("a", 1);
+    second.crash();
+    first.restart();
+    east.pass(15);
+    east.awaitRows("a", 3);
+    assertThat(east.rows("a")).containsExactly("0@0=old", "0@1=older", "0@0=new");
   }
 
   @Test

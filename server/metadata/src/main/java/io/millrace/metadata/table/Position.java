@@ -33,9 +33,14 @@ public record Position(List<TableEpoch> epochs) {
         return offset < each.endOffset();
       }
     }
-    return !epochs.isEmpty()
+    return mayHaveForgotten()
         && epoch < epochs.getFirst().epoch()
         && offset < epochs.getFirst().endOffset();
+  }
+
+  /// Whether the table may have rows of epochs before the first of [#epochs].
+  public boolean mayHaveForgotten() {
+    return epochs.size() >= MAX_EPOCHS;
   }
 
   /// The position after a batch.

@@ -44,10 +44,11 @@ public final class CommittedBatches {
     long offset = 0;
     for (TableEpoch each : position.epochs().reversed()) {
       EpochEndOffset found = log.endOffsetForEpoch(each.epoch());
-      offset = agreedEnd(log, each);
       if (found.leaderEpoch() == each.epoch()) {
-        break;
+        return agreedEnd(log, each);
       }
+      // An unclean election may revive an earlier epoch, of which the table has nothing.
+      offset = found.leaderEpoch() < 0 || position.mayHaveForgotten() ? agreedEnd(log, each) : 0;
     }
     return offset;
   }
