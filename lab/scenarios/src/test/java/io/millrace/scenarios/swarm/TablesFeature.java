@@ -5,6 +5,7 @@ import io.millrace.client.record.StoredRecord;
 import io.millrace.metadata.record.TableRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DescribeTablesResponse.DescribedTable;
+import io.millrace.scenarios.tables.Libraries;
 import io.millrace.scenarios.tables.StoredTable;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +19,10 @@ import java.util.TreeMap;
 /// The tables of topics. Each has every committed record once, at its partition and offset, and no
 /// aborted one. It keeps its rows whatever happens to the topic.
 final class TablesFeature implements Feature {
+  static {
+    Libraries.prepare();
+  }
+
   /// Lower seeds keep their runs, because some of them are tests of mended faults.
   static final long FIRST_SEED = 950_000;
 

@@ -28,6 +28,10 @@ import java.util.stream.Stream;
 
 /// A cluster with a store, and what the users of its tables do.
 final class TableSite {
+  static {
+    Libraries.prepare();
+  }
+
   final MirrorSite site;
   final SimulatedStore store;
   private final Simulation simulation;

@@ -12,37 +12,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /// Finds a module that few nodes need: on the class path, or in a folder beside this module's jar.
 /// The distribution has it there, because the JVM opens every jar of its class path at each start.
 public final class OptionalLibrary<S> {
   private final Class<S> service;
   private final String folder;
-  private final ReentrantLock lock = new ReentrantLock();
-  private Optional<S> found = Optional.empty();
+  private final AtomicReference<@Nullable S> found = new AtomicReference<>();
 
   public OptionalLibrary(Class<S> service, String folder) {
     this.service = service;
     this.folder = folder;
   }
 
-  /// Returns the module's implementation of the service, which is loaded once.
+  /// Returns the module's implementation of the service, which is the same for all callers.
   public Optional<S> find() throws IOException {
-    lock.lock();
-    try {
+    // No lock: all nodes in a JVM share this, and one simulation must not wake another's task.
+    if (found.get() == null) {
       ClassLoader own = service.getClassLoader();
-      if (found.isEmpty()) {
-        found = ServiceLoader.load(service, own).findFirst();
-      }
-      if (found.isEmpty()) {
+      Optional<S> loaded = ServiceLoader.load(service, own).findFirst();
+      if (loaded.isEmpty()) {
         ClassLoader beside = new URLClassLoader(folder, jars(folder).toArray(URL[]::new), own);
-        found = ServiceLoader.load(service, beside).findFirst();
+        loaded = ServiceLoader.load(service, beside).findFirst();
       }
-      return found;
-    } finally {
-      lock.unlock();
+      loaded.ifPresent(each -> found.compareAndSet(null, each));
     }
+    return Optional.ofNullable(found.get());
   }
 
   private static List<URL> jars(String name) throws IOException {
