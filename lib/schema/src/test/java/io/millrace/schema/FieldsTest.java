@@ -56,7 +56,7 @@ final class FieldsTest {
           AVRO | ['null','int','string'] | {'string':'a'} | STRUCT(int INT, string STRING) | [null, a]
           AVRO | {'type':'map','values':{'type':'array','items':'long'}} | {'a':[1,2]} | MAP(key STRING, value LIST(element LONG)) | {a=[1, 2]}
           AVRO | {'type':'long','logicalType':'local-timestamp-millis'} | 2 | LOCAL_TIMESTAMP | 2000
-          AVRO | {'type':'bytes','logicalType':'decimal','precision':40,'scale':1} | 1.5 | STRING | 1.5
+          AVRO | {'type':'array','items':{'type':'bytes','logicalType':'decimal','precision':40,'scale':1}} | [1.5] | LIST(element STRING) | [1.5]
           PROTOBUF | syntax='proto3'; import 'google/protobuf/timestamp.proto'; import 'google/protobuf/wrappers.proto'; message M { google.protobuf.Timestamp at=1; google.protobuf.UInt32Value n=2; int32 plain=3; optional int32 absent=4; } | {'at':'1970-01-01T00:00:01.000002Z','n':4294967295} | STRUCT(at INSTANT, n LONG, plain INT, absent INT) | [1000002, 4294967295, 0, null]
           PROTOBUF | syntax='proto3'; message M { M next=1; fixed64 n=2; E e=3; enum E { A=0; } } | {'next':{},'n':'18446744073709551615','e':7} | STRUCT(next JSON, n DECIMAL, e STRING) | [{'n':'0','e':'A'}, 18446744073709551615, 7]
           JSON | {'properties':{'n':{'type':'integer'},'self':{'$ref':'#'},'any':{'type':['string','integer']}}} | {'n':1.0,'self':{'n':2},'any':'a','more':[1]} | STRUCT(n LONG, self JSON, any JSON, _other JSON) | [1, {'n':2}, 'a', {'more':[1]}]
