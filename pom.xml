@@ -132,7 +132,7 @@
          does a collector with tasks of its own. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- The tags of the parts that build/test runs on request. -->
-    <tests.left.out>interop,deploy,chaos,long,seeds</tests.left.out>
+    <tests.left.out>interop,integrations,deploy,chaos,long,seeds</tests.left.out>
     <!-- How many times as many random cases as usual. -->
     <tests.rounds>1</tests.rounds>
   </properties>

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: ["", interop, deploy, chaos, long]
+        part: ["", interop, integrations, deploy, chaos, long]
     env:
       PART: ${{ matrix.part }}
     steps:

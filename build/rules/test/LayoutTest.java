@@ -24,7 +24,7 @@ final class LayoutTest {
   private static final Set<String> USERS_OF_FEATURES = Set.of("server/main", "cli");
 
   private static final Set<String> TAGS =
-      Set.of("slow", "interop", "deploy", "chaos", "long", "seeds");
+      Set.of("slow", "interop", "integrations", "deploy", "chaos", "long", "seeds");
 
   private static final Pattern SOURCE =
       Pattern.compile("(.*)/src/(main|test)/java/(.*)/(\\w+)\\.java");

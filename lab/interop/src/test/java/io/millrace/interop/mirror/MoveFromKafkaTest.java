@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The steps of docs/moving-in.md, from three Kafka brokers to three nodes, with `kill -9` on both
 /// sides.
-@Tag("interop")
+@Tag("integrations")
 final class MoveFromKafkaTest {
   private static final Map<String, String> SETTINGS =
       Map.of(

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A mirror that copies schemas over HTTP.
-@Tag("interop")
+@Tag("integrations")
 final class RegistryCopyTest {
   private static final String ITEM = "{'type':'record','name':'Item','fields':[]}";
   private final Web old = new Web(FreePorts.next());

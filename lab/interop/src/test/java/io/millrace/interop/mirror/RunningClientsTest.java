@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Clients that are not restarted find the mirror at their bootstrap address, after a failover that
 /// has lost their last records.
-@Tag("interop")
+@Tag("integrations")
 final class RunningClientsTest {
   private static final Map<String, String> SETTINGS =
       Map.of("offsets.topic.num.partitions", "1", "group.initial.rebalance.delay.ms", "0");

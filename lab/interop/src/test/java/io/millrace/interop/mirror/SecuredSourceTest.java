@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands with a source that asks for authentication.
-@Tag("interop")
+@Tag("integrations")
 final class SecuredSourceTest {
   private static final String LOGIN =
       "org.apache.kafka.common.security.plain.PlainLoginModule required ";

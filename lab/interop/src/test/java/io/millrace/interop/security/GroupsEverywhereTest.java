@@ -65,7 +65,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Every API and every HTTP route, at each of three nodes, decides an ACL of a group as it does the
 /// same ACL of the user.
 @Timeout(900)
-@Tag("interop")
+@Tag("integrations")
 final class GroupsEverywhereTest {
   private static final List<String> EVERYTHING =
       List.of("cluster", "topic:*", "group:*", "transactional-id:*", "delegation-token:*");

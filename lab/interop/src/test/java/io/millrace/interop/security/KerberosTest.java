@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Three nodes with Kafka's settings and JAAS file for Kerberos, which they also use among
 /// themselves.
 @Timeout(600)
-@Tag("interop")
+@Tag("integrations")
 final class KerberosTest {
   private static final String SERVICE = "kafka/localhost";
 

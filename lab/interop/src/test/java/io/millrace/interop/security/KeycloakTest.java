@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Keycloak as the provider: for Chromium behind a proxy that ends TLS, and for a command.
 /// `build/test interop` installs it.
 @Timeout(900)
-@Tag("interop")
+@Tag("integrations")
 final class KeycloakTest {
   @Test
   void peopleAndProgramsSignIn(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Single sign-on with a provider that misbehaves on request. [KeycloakTest] has a real one.
 @Timeout(600)
-@Tag("interop")
+@Tag("integrations")
 final class SignOnTest {
   private static final String PUBLIC = "https://console.example/millrace/";
   @AutoClose private static TestIssuer issuer;

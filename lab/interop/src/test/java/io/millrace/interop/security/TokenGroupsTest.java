@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tokens with groups, at a listener that is configured for Strimzi, and over HTTP.
 @Timeout(600)
-@Tag("interop")
+@Tag("integrations")
 final class TokenGroupsTest {
   @TempDir private static Path folder;
   @AutoClose private static TestIssuer issuer;

@@ -19,7 +19,7 @@ final class Spark {
       throws Exception {
     Path spark = Repository.find().root().resolve("lab/interop/spark");
     assertThat(spark.resolve("target/dependency"))
-        .as("'build/test interop' fetches Spark")
+        .as("'build/test integrations' fetches Spark")
         .exists();
     Files.write(shell.folder().resolve("queries.sql"), queries);
     Shell.Result result =

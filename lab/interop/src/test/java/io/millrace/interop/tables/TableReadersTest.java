@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Apache Spark and icebird, which shares no code with the writer, read what `millrace consume`
 /// reads. Spark starts once, so all its queries run before the tests.
-@Tag("interop")
+@Tag("integrations")
 @Timeout(900)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before all tests
