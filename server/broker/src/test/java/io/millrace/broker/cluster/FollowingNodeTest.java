@@ -48,6 +48,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AddRaftVoterRequest;
 import io.millrace.protocol.message.AlterBalanceRequest;
 import io.millrace.protocol.message.AlterClientQuotasRequest;
+import io.millrace.protocol.message.AlterMembershipsRequest;
 import io.millrace.protocol.message.AlterTrashRequest;
 import io.millrace.protocol.message.AlterUserScramCredentialsRequest;
 import io.millrace.protocol.message.ApiKey;
@@ -583,6 +584,12 @@ final class FollowingNodeTest {
       case ALTER_BALANCE -> AlterBalanceRequest.builder().action((byte) 2).topic("t").build();
       case CHECK_STOP -> CheckStopRequest.builder().nodeId(1).build();
       case PURGE_TOPIC -> PurgeTopicRequest.builder().name("t").build();
+      case ALTER_MEMBERSHIPS ->
+          AlterMembershipsRequest.builder()
+              .user("nobody")
+              .groups(List.of("none"))
+              .isRemoved(true)
+              .build();
       case WRITE_MIRROR -> WriteMirrorRequest.builder().build();
       case ALTER_TRASH -> AlterTrashRequest.builder().action((byte) 2).build();
       default -> {
