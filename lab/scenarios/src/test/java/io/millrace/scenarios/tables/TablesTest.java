@@ -195,7 +195,15 @@ final class TablesTest {
     east.site.run(client -> client.admin().topics().create(new NewTopic("a", 1, 2, settings)));
     east.pass(2);
     List<Integer> replicas =
-        east.site.cluster.image().topic("a").orElseThrow().partitions().get(0).replicas();
+        east.site
+            .cluster
+            .image()
+            .topic("a")
+            .orElseThrow()
+            .partitions()
+            .firstEntry()
+            .getValue()
+            .replicas();
     Node first = east.site.cluster.node(replicas.getFirst());
     Node second = east.site.cluster.node(replicas.getLast());
     second.crash();
