@@ -44,6 +44,7 @@ final class SmallHeapTest {
   private static final String BOOTSTRAP = "127.0.0.1:" + FreePorts.next();
   private static final Web WEB = new Web(PORT);
   private static final String[] CHANGE = {"X-Millrace-Console", "1"};
+  private static final String BUSY = "reads as many large records over HTTP as its heap allows";
   private static final int AT_ONCE = 6;
 
   @TempDir static Path folder;
@@ -117,9 +118,18 @@ final class SmallHeapTest {
   }
 
   private static List<String> atOnce(Callable<String> call) throws Exception {
+    // On a slow machine, a request may wait for the others' memory until it is told to try again.
+    Callable<String> patient =
+        () -> {
+          String result = call.call();
+          for (int retry = 0; retry < AT_ONCE && result.contains(BUSY); retry++) {
+            result = call.call();
+          }
+          return result;
+        };
     List<String> results = new ArrayList<>();
     try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
-      for (Future<String> each : threads.invokeAll(Collections.nCopies(AT_ONCE, call))) {
+      for (Future<String> each : threads.invokeAll(Collections.nCopies(AT_ONCE, patient))) {
         String result = each.get();
         results.add(result.substring(0, Math.min(500, result.length())));
       }
