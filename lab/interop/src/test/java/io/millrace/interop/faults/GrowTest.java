@@ -191,7 +191,12 @@ final class GrowTest {
     process.launch();
     String voter = id + "@" + nodes.get(id - 1).controller();
     KafkaClients.await(
-        "node " + id + " votes", () -> cluster("add-voter", "--voter", voter).exitCode() == 0);
+        "node " + id + " votes",
+        () -> {
+          // An attempt that an election has interrupted may still take effect.
+          Tool attempt = cluster("add-voter", "--voter", voter);
+          return attempt.exitCode() == 0 || attempt.errors().contains("is a voter already");
+        });
     process.awaitReady();
   }
 
