@@ -41,18 +41,7 @@ final class BackupFeature implements Feature {
   @Override
   public List<Deed> deeds() {
     return List.of(
-        new Deed.Command(
-            "set backup.enable",
-            client ->
-                dice.tryPick(world.topics(""))
-                    .ifPresent(
-                        topic ->
-                            TopicsFeature.set(
-                                world,
-                                client,
-                                topic,
-                                "backup.enable",
-                                dice.any("true", "true", "false")))),
+        TopicsFeature.toggle(world, dice, "backup.enable"),
         new Deed.Upheaval("restore all", () -> loseCluster(false, false)),
         new Deed.Upheaval("restore all", () -> loseCluster(false, false)),
         new Deed.Upheaval("restore to a time", () -> loseCluster(true, false)),

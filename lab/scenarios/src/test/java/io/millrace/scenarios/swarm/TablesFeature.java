@@ -55,18 +55,7 @@ final class TablesFeature implements Feature {
   @Override
   public List<Deed> deeds() {
     return List.of(
-        new Deed.Command(
-            "set table.enable",
-            client ->
-                dice.tryPick(world.topics(""))
-                    .ifPresent(
-                        topic ->
-                            TopicsFeature.set(
-                                world,
-                                client,
-                                topic,
-                                "table.enable",
-                                dice.any("true", "true", "false")))),
+        TopicsFeature.toggle(world, dice, "table.enable"),
         new Deed.Command("drop a table", this::dropAny));
   }
 

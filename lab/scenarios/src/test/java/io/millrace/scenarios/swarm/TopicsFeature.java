@@ -193,4 +193,15 @@ final class TopicsFeature implements Feature {
       world.note("refused: " + e.getMessage());
     }
   }
+
+  /// Sets a boolean setting of a random topic, more often to true.
+  static Deed toggle(World world, Dice dice, String setting) {
+    return new Deed.Command(
+        "set " + setting,
+        client ->
+            dice.tryPick(world.topics(""))
+                .ifPresent(
+                    topic ->
+                        set(world, client, topic, setting, dice.any("true", "true", "false"))));
+  }
 }
