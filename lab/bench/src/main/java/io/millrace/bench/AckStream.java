@@ -116,7 +116,7 @@ public final class AckStream implements AutoCloseable {
     return Duration.ofNanos(longestNs.get());
   }
 
-  /// Lets [#longest] begin anew.
+  /// Resets [#longest] to zero.
   public void forgetLongest() {
     longestNs.set(0);
   }

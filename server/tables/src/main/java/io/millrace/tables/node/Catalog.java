@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The reading part of Iceberg's REST catalog, with one namespace. Whoever may read a topic may
-/// load its table.
+/// Serves Iceberg's REST catalog, read-only and with one namespace. Loading a table needs `READ` on
+/// its topic.
 ///
 /// @param rights empty if ACLs are off
 public record Catalog(TableServices services, Optional<Permissions> rights) {

@@ -13,9 +13,9 @@ import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Replaces tables by their next versions, if nobody else has done so first. That is all the
-/// fencing that is needed: a deposed leader has read only committed records, and a request that is
-/// repeated or late finds another version.
+/// Replaces tables by their next versions, as a compare-and-set on the version. No other fencing is
+/// needed: a deposed leader has read only committed records, and a repeated or late request finds
+/// another version.
 public record ChangeTables(List<TableRecord> changes) implements Command<ChangeTables.Result> {
   /// The outcome, and the offset of the first image that shows why.
   public record Result(Outcome outcome, long offset) {}
