@@ -15,6 +15,7 @@ import io.millrace.listeners.login.NodeCredentials;
 import io.millrace.listeners.login.OpenIdProvider;
 import io.millrace.listeners.login.TokenSecrets;
 import io.millrace.listeners.login.Users;
+import io.millrace.listeners.metrics.WebMetrics;
 import io.millrace.listeners.pages.WebSignOn;
 import io.millrace.listeners.pages.WebTokens;
 import io.millrace.listeners.request.Notices;
@@ -41,7 +42,6 @@ final class Authentication {
   private final CommittedMetadata metadata;
   private final Map<String, ListenerAuthenticator> byListener = new TreeMap<>();
   private final IdentitySources sources;
-  private final WebTokens webTokens;
 
   Authentication(Node node, CommittedMetadata metadata, Listeners listeners) {
     this.node = node;
@@ -53,9 +53,6 @@ final class Authentication {
             node.host(),
             NodeCredentials.of(network.nodes()),
             ExternalNames.of(node.config(), metadata, new Notices(clock)::log));
-    this.webTokens =
-        new WebTokens(
-            new BearerTokens(clock, node.config().webIdentities().tokens(), sources), clock);
     Optional<TokenSecrets> secrets =
         TokenSecrets.of(node.config().settings().find(BrokerKeys.DELEGATION_TOKEN_SECRET_KEY));
     // The only random value that all nodes share and that reveals nothing about any password.
@@ -81,11 +78,13 @@ final class Authentication {
     }
   }
 
-  WebTokens webTokens() {
-    return webTokens;
+  WebTokens createWebTokens(WebMetrics metrics) {
+    Clock clock = node.host().clock();
+    return new WebTokens(
+        new BearerTokens(clock, node.config().webIdentities().tokens(), sources), clock, metrics);
   }
 
-  Optional<SingleSignOn> signOn(Tunnels tunnels) throws IOException {
+  Optional<SingleSignOn> signOn(Tunnels tunnels, WebMetrics metrics) throws IOException {
     Optional<SignOnSettings> settings = node.config().webIdentities().signOn();
     return settings.isEmpty()
         ? Optional.empty()
@@ -94,7 +93,8 @@ final class Authentication {
                 node.host(),
                 node.id(),
                 new OpenIdProvider(node.host(), settings.get(), sources),
-                tunnels));
+                tunnels,
+                metrics));
   }
 
   ListenerAuthenticator at(String listener) {

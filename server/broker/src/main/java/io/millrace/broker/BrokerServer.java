@@ -24,12 +24,15 @@ import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.http.Authenticator;
+import io.millrace.http.HttpLimits;
 import io.millrace.http.Pages;
 import io.millrace.http.WebServer;
 import io.millrace.listeners.Listeners;
 import io.millrace.listeners.SecureNet;
 import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.metrics.WebMetrics;
 import io.millrace.listeners.pages.WebPasswords;
+import io.millrace.listeners.pages.WebTokens;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.route.Route;
 import io.millrace.listeners.settings.BrokerSettings;
@@ -173,8 +176,14 @@ public final class BrokerServer {
 
   private void startParts() throws IOException, InterruptedException {
     net.load();
-    WebServer webServer = new WebServer(host, config.node().budgets().http(config.settings()));
-    webServer.onCount(resources::noteWebConnections);
+    HttpLimits webLimits = config.node().budgets().http(config.settings());
+    WebMetrics webMetrics =
+        new WebMetrics(
+            host.clock(),
+            web.featureAreas(),
+            webLimits.maxConnections(),
+            resources::noteWebConnections);
+    WebServer webServer = new WebServer(host, webLimits, webMetrics);
     closings.push(webServer::close);
     web.listen(webServer);
     ConnectionPool network = connect(config.network().nodes().controllers());
@@ -225,17 +234,19 @@ public final class BrokerServer {
         parts, hooks, handler -> gate.apply(health.over(addresses.over(handler))));
     List<MetricSource> metrics = new ArrayList<>();
     parts.forEach(part -> metrics.addAll(part.metrics()));
+    metrics.add(webMetrics);
     WebPasswords passwords =
-        new WebPasswords(host, metadata, connections.authentication()::verifyPassword);
+        new WebPasswords(host, metadata, connections.authentication()::verifyPassword, webMetrics);
+    WebTokens tokens = connections.authentication().createWebTokens(webMetrics);
     closings.push(web::end);
     web.pages()
         .begin(
             metrics,
-            security.pageAccess(passwords, connections.authentication().webTokens()),
+            security.pageAccess(passwords, tokens),
             this::obstacle,
             () -> backlog(controller));
     if (broker.isPresent() && !web.endpoints().isEmpty()) {
-      web.admitUsers(node, metadata, connections, security, passwords, hooks);
+      web.admitUsers(node, metadata, connections, security, passwords, tokens, webMetrics, hooks);
     }
   }
 

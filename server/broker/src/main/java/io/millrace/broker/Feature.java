@@ -4,6 +4,7 @@ import io.millrace.broker.api.LocalController;
 import io.millrace.cluster.Node;
 import io.millrace.cluster.Part;
 import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.metrics.WebArea;
 import io.millrace.listeners.route.Route;
 import java.io.IOException;
 import java.util.List;
@@ -34,5 +35,10 @@ public interface Feature {
   /// listens before its parts exist, and answers these paths with 503 until then.
   default List<String> httpPaths() {
     return List.of();
+  }
+
+  /// The area under which the metrics count the requests for [#httpPaths].
+  default WebArea httpArea() {
+    return WebArea.OTHER;
   }
 }

@@ -13,9 +13,12 @@ import io.millrace.http.Pages;
 import io.millrace.http.WebServer;
 import io.millrace.listeners.SecureNet;
 import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.metrics.WebArea;
+import io.millrace.listeners.metrics.WebMetrics;
 import io.millrace.listeners.pages.NodePages;
 import io.millrace.listeners.pages.UserPages;
 import io.millrace.listeners.pages.WebPasswords;
+import io.millrace.listeners.pages.WebTokens;
 import io.millrace.listeners.pages.WebUsers;
 import io.millrace.listeners.route.Guard;
 import io.millrace.listeners.route.Route;
@@ -27,9 +30,9 @@ import io.millrace.metadata.config.Config;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,7 @@ final class NodeWeb {
   private final SecureNet net;
   private final NodePages pages;
   private final UserPages userPages;
+  private final Map<String, WebArea> featureAreas = new TreeMap<>();
   private final List<Net.Endpoint> endpoints = new ArrayList<>();
 
   /// @param process the metrics of the process
@@ -60,9 +64,12 @@ final class NodeWeb {
             process,
             config.settings().get(BrokerKeys.METRICS_NAMES).equals("grafana"),
             config.settings().get(BrokerKeys.METRICS_MAX_SERIES));
-    Set<String> paths = new TreeSet<>();
-    features.forEach(feature -> paths.addAll(feature.httpPaths()));
-    userPages = new UserPages(paths, application.orElse(_ -> pages), config.node().isBroker());
+    for (Feature feature : features) {
+      feature.httpPaths().forEach(path -> featureAreas.put(path, feature.httpArea()));
+    }
+    userPages =
+        new UserPages(
+            featureAreas.keySet(), application.orElse(_ -> pages), config.node().isBroker());
   }
 
   /// Opens the listeners. If an address is taken, the node starts without it and logs a warning.
@@ -89,6 +96,11 @@ final class NodeWeb {
     return List.copyOf(endpoints);
   }
 
+  /// The areas of the features, by the first segments of their paths.
+  Map<String, WebArea> featureAreas() {
+    return featureAreas;
+  }
+
   /// The metrics and the health of the node.
   NodePages pages() {
     return pages;
@@ -107,6 +119,8 @@ final class NodeWeb {
       ConnectionsPart connections,
       SecurityPart security,
       WebPasswords passwords,
+      WebTokens tokens,
+      WebMetrics metrics,
       Hooks hooks)
       throws IOException {
     NetworkConfig network = node.config().network();
@@ -130,9 +144,13 @@ final class NodeWeb {
             anonymous.equals("all"),
             settings.get(BrokerKeys.HTTP_PASSWORDS_REQUIRE_TLS),
             security.webNames());
-    Authentication logins = connections.authentication();
     userPages.begin(
-        new WebUsers(rules, passwords, logins.webTokens(), logins.signOn(tunnels), tunnels),
+        new WebUsers(
+            rules,
+            passwords,
+            tokens,
+            connections.authentication().signOn(tunnels, metrics),
+            tunnels),
         hooks.pages(),
         security.authorizer());
   }

@@ -42,18 +42,20 @@ final class Allowances {
   void countRequest(String address) {
     if (!rate.tryAcquire(address)) {
       throw HttpError.temporary(
-          HttpReply.TOO_MANY_REQUESTS,
-          "%s sends more than %d requests a second (http.max.request.rate)."
-              .formatted(address, limits.requestsPerSecond()));
+              HttpReply.TOO_MANY_REQUESTS,
+              "%s sends more than %d requests a second (http.max.request.rate)."
+                  .formatted(address, limits.requestsPerSecond()))
+          .at(Limit.REQUEST_RATE);
     }
   }
 
   void openStream() {
     if (!streams.tryAcquire()) {
       throw HttpError.temporary(
-          HttpReply.UNAVAILABLE,
-          "This node has %d streaming responses, half of http.max.connections."
-              .formatted(maxStreams()));
+              HttpReply.UNAVAILABLE,
+              "This node has %d streaming responses, half of http.max.connections."
+                  .formatted(maxStreams()))
+          .at(Limit.STREAMS);
     }
   }
 
@@ -71,9 +73,10 @@ final class Allowances {
       while (usedBytes > held && usedBytes + bytes > limits.memoryBytes()) {
         if (!clock.await(lock, freed, deadline)) {
           throw HttpError.temporary(
-              HttpReply.UNAVAILABLE,
-              "Other requests hold the %d bytes that this node has for request bodies."
-                  .formatted(limits.memoryBytes()));
+                  HttpReply.UNAVAILABLE,
+                  "Other requests hold the %d bytes that this node has for request bodies."
+                      .formatted(limits.memoryBytes()))
+              .at(Limit.BODY_MEMORY);
         }
       }
       usedBytes += bytes;

@@ -2,7 +2,9 @@ package io.millrace.http;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Refuses a request. The response is `{"error_code", "message"}`, as Confluent's clients expect.
 public final class HttpError extends RuntimeException {
@@ -10,6 +12,7 @@ public final class HttpError extends RuntimeException {
 
   private final int code;
   private final TreeMap<String, String> headers = new TreeMap<>();
+  private @Nullable Limit limit;
 
   /// @param code an HTTP status, or one followed by two more digits
   public HttpError(int code, String message) {
@@ -27,6 +30,17 @@ public final class HttpError extends RuntimeException {
   public HttpError with(String header, String value) {
     headers.put(header, value);
     return this;
+  }
+
+  /// Names the limit that refuses the request, for the metrics, and returns this error.
+  @CanIgnoreReturnValue
+  public HttpError at(Limit reached) {
+    limit = reached;
+    return this;
+  }
+
+  Optional<Limit> limit() {
+    return Optional.ofNullable(limit);
   }
 
   public int code() {

@@ -95,9 +95,10 @@ final class RequestBody extends BlockInput implements HttpRequest.Body {
 
   private HttpError tooLarge() {
     return new HttpError(
-        HttpReply.TOO_LARGE,
-        "The request body has more than %d bytes (http.max.request.bytes). Send less at a time."
-            .formatted(allowances.limits().maxBodyBytes()));
+            HttpReply.TOO_LARGE,
+            "The request body has more than %d bytes (http.max.request.bytes). Send less at a time."
+                .formatted(allowances.limits().maxBodyBytes()))
+        .at(Limit.BODY_SIZE);
   }
 
   /// Whether the next request can be read once the rest of this body is skipped.

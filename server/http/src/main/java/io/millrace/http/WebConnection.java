@@ -1,5 +1,6 @@
 package io.millrace.http;
 
+import io.millrace.host.Clock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -67,10 +68,17 @@ final class WebConnection implements HttpServerRequestHandler {
   private final HttpRequest.Sender sender;
   private final Pages pages;
   private final Allowances allowances;
+  private final Clock clock;
+  private final WebWatcher watcher;
   private boolean hasUnreadInput;
 
   WebConnection(
-      PeerSocket socket, HttpRequest.Entrance entrance, Pages pages, Allowances allowances)
+      PeerSocket socket,
+      HttpRequest.Entrance entrance,
+      Pages pages,
+      Allowances allowances,
+      Clock clock,
+      WebWatcher watcher)
       throws IOException {
     this.socket = socket;
     this.sender =
@@ -78,6 +86,8 @@ final class WebConnection implements HttpServerRequestHandler {
             socket.remote().host(), socket.connection().certifiedName(), entrance);
     this.pages = pages;
     this.allowances = allowances;
+    this.clock = clock;
+    this.watcher = watcher;
   }
 
   /// Serves requests until either side ends the connection.
@@ -94,6 +104,7 @@ final class WebConnection implements HttpServerRequestHandler {
           @Override
           protected void handleException(HttpException failure, ClassicHttpResponse response) {
             hasUnreadInput = true;
+            watcher.noteMalformed();
             String message =
                 "The request is not valid HTTP/1.1, or has more than %d headers, a line of more than %d bytes or a head of more than %d."
                     .formatted(
@@ -161,6 +172,7 @@ final class WebConnection implements HttpServerRequestHandler {
   @Override
   public void handle(ClassicHttpRequest message, ResponseTrigger trigger, HttpContext context)
       throws HttpException, IOException {
+    long beginNanos = clock.nanos();
     Map<String, String> headers = new HashMap<>();
     for (Header header : message.getHeaders()) {
       headers.merge(
@@ -173,9 +185,20 @@ final class WebConnection implements HttpServerRequestHandler {
     RequestBody body =
         new RequestBody(
             message.getEntity(), socket, allowances, isInvited ? () -> invite(trigger) : null);
+    Target target;
+    try {
+      target = Target.parse(message.getPath());
+    } catch (HttpError e) {
+      target = null; // the response has the error
+    }
     HttpReply reply = HttpReply.text(HttpReply.SERVER_ERROR, "");
     try {
-      reply = answer(message, headers, body);
+      reply = answer(message, target, headers, body);
+      if (target == null) {
+        watcher.noteMalformed();
+      } else {
+        watcher.noteResponse(target.segments(), reply.status());
+      }
       ClassicHttpResponse response = new BasicClassicHttpResponse(reply.status());
       fill(response, reply);
       if (!body.isSkippable()) {
@@ -191,10 +214,14 @@ final class WebConnection implements HttpServerRequestHandler {
         response.setVersion(HttpVersion.HTTP_1_0); // which has no chunks
       }
       trigger.submitResponse(response);
+      if (target != null && !reply.isLongLived()) {
+        watcher.noteDuration(target.segments(), clock.nanos() - beginNanos);
+      }
     } finally {
       body.release();
       if (reply.isLongLived()) {
         allowances.closeStream();
+        watcher.noteStreams(-1);
       }
     }
   }
@@ -207,20 +234,32 @@ final class WebConnection implements HttpServerRequestHandler {
     }
   }
 
+  /// Returns the reply of the pages, or the refusal.
+  ///
+  /// @param target null if it is malformed, so that parsing it again throws the error
   private HttpReply answer(
-      ClassicHttpRequest message, Map<String, String> headers, RequestBody body)
+      ClassicHttpRequest message,
+      @Nullable Target target,
+      Map<String, String> headers,
+      RequestBody body)
       throws IOException {
     try {
       allowances.countRequest(sender.host());
       HttpReply reply =
           pages.answer(
               new HttpRequest(
-                  message.getMethod(), Target.parse(message.getPath()), headers, body, sender));
+                  message.getMethod(),
+                  target != null ? target : Target.parse(message.getPath()),
+                  headers,
+                  body,
+                  sender));
       if (reply.isLongLived()) {
         allowances.openStream();
+        watcher.noteStreams(1);
       }
       return reply;
     } catch (HttpError e) {
+      e.limit().ifPresent(watcher::noteRefusal);
       return e.reply();
     } catch (MalformedChunkCodingException | MessageConstraintException e) {
       return new HttpError(HttpReply.BAD_REQUEST, "The chunks of the request body are malformed.")

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +38,7 @@ public final class WebServer implements Closeable {
   private final Host host;
   private final HttpLimits limits;
   private final Allowances allowances;
+  private final WebWatcher watcher;
   private final List<Net.Listener> listeners = new ArrayList<>();
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -54,17 +54,15 @@ public final class WebServer implements Closeable {
   @GuardedBy("lock")
   private boolean isClosed;
 
-  private volatile IntConsumer onCount = _ -> {};
-
   public WebServer(Host host, HttpLimits limits) {
+    this(host, limits, WebWatcher.NONE);
+  }
+
+  public WebServer(Host host, HttpLimits limits, WebWatcher watcher) {
+    this.watcher = watcher;
     this.host = host;
     this.limits = limits;
     this.allowances = new Allowances(host.clock(), limits);
-  }
-
-  /// Sets who is told the number of connections whenever it changes.
-  public void onCount(IntConsumer listener) {
-    onCount = listener;
   }
 
   /// Starts to accept connections. Called before [#close], by the same task.
@@ -118,6 +116,9 @@ public final class WebServer implements Closeable {
     lock.lock();
     try {
       boolean hasRoom = connections.size() < limits.maxConnections() || closeLongestWaiting();
+      if (!hasRoom) {
+        watcher.noteRefusal(Limit.CONNECTIONS);
+      }
       if (isClosed || (!hasRoom && connections.size() >= limits.maxConnections() + MAX_REFUSED)) {
         socket.close();
         return;
@@ -127,7 +128,7 @@ public final class WebServer implements Closeable {
           socket,
           host.tasks()
               .start("web client " + socket.remote(), () -> serve(socket, entrance, served)));
-      onCount.accept(connections.size());
+      watcher.noteConnections(connections.size());
       if (!isInspecting) {
         isInspecting = true;
         ownTasks.add(host.tasks().start("web inspector", this::inspect));
@@ -152,13 +153,16 @@ public final class WebServer implements Closeable {
         connections.keySet().stream()
             .filter(socket -> socket.waitedNanos(now) >= 0)
             .max(Comparator.comparingLong(socket -> socket.waitedNanos(now)));
-    longest.ifPresent(PeerSocket::close);
+    if (longest.isPresent()) {
+      watcher.noteEviction();
+      longest.get().close();
+    }
     return longest.isPresent();
   }
 
   private void serve(PeerSocket socket, HttpRequest.Entrance entrance, Pages pages) {
     try {
-      new WebConnection(socket, entrance, pages, allowances).run();
+      new WebConnection(socket, entrance, pages, allowances, host.clock(), watcher).run();
     } catch (IOException e) {
       LOG.debug("The web client at {} is gone: {}", socket.remote(), e.toString());
     } catch (BrokenStateError e) {
@@ -170,7 +174,7 @@ public final class WebServer implements Closeable {
       lock.lock();
       try {
         connections.remove(socket);
-        onCount.accept(connections.size());
+        watcher.noteConnections(connections.size());
       } finally {
         lock.unlock();
       }

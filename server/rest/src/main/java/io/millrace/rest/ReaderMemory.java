@@ -4,6 +4,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
+import io.millrace.http.Limit;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -58,8 +59,9 @@ final class ReaderMemory {
       try {
         if (!free.tryAcquire(permits, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
           throw HttpError.temporary(
-              HttpReply.UNAVAILABLE,
-              "This node reads as many large records over HTTP as its heap allows.");
+                  HttpReply.UNAVAILABLE,
+                  "This node reads as many large records over HTTP as its heap allows.")
+              .at(Limit.READERS);
         }
         held = permits;
       } catch (InterruptedException e) {

@@ -12,6 +12,7 @@ import io.millrace.host.Host;
 import io.millrace.http.Authenticator;
 import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
+import io.millrace.http.Limit;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataResponse;
@@ -139,9 +140,10 @@ public final class UserClients {
     public Client reader() {
       if (!isReading && !readers.tryAcquire()) {
         throw HttpError.temporary(
-            HttpReply.UNAVAILABLE,
-            "This node has %d readers over HTTP, which is all that its heap allows."
-                .formatted(maxReaders));
+                HttpReply.UNAVAILABLE,
+                "This node has %d readers over HTTP, which is all that its heap allows."
+                    .formatted(maxReaders))
+            .at(Limit.READERS);
       }
       isReading = true;
       return entry.reader;
@@ -251,9 +253,10 @@ public final class UserClients {
     for (Iterator<Entry> oldest = entries.values().iterator(); entries.size() >= MAX_USERS; ) {
       if (!oldest.hasNext()) {
         throw HttpError.temporary(
-            HttpReply.UNAVAILABLE,
-            "This node serves %d pairs of user and address over HTTP at this moment, which is its limit."
-                .formatted(MAX_USERS));
+                HttpReply.UNAVAILABLE,
+                "This node serves %d pairs of user and address over HTTP at this moment, which is its limit."
+                    .formatted(MAX_USERS))
+            .at(Limit.USERS);
       }
       Entry entry = oldest.next();
       if (entry.leases == 0) {

@@ -136,12 +136,20 @@ final class SignOnTest {
   })
   void aWrongIdTokenIsRefusedWithItsReason(String claim, String value, String reason)
       throws Exception {
+    long failed = failedSignOns();
     HttpResponse<String> answer = Attempt.begin().finish(Map.of(claim, value));
 
     assertThat(answer.statusCode()).isEqualTo(403);
     assertThat(answer.headers().firstValue("Set-Cookie")).isEmpty();
     assertThat(answer.body()).contains(reason);
     nodes.awaitLogged(reason);
+    assertThat(failedSignOns()).isEqualTo(failed + 1);
+  }
+
+  private static long failedSignOns() throws Exception {
+    String token = issuer.token(Map.of("sub", "ann", "aud", "any", "groups", "admins"));
+    String page = web.get("/metrics", "Authorization", "Bearer " + token);
+    return Long.parseLong(Web.find("failures_total.method='sign_on'. (\\d+)", page));
   }
 
   @Test

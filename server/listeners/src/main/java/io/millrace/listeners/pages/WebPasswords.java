@@ -3,8 +3,10 @@ package io.millrace.listeners.pages;
 import io.millrace.host.Host;
 import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
+import io.millrace.http.Limit;
 import io.millrace.http.RateLimit;
 import io.millrace.listeners.login.Users;
+import io.millrace.listeners.metrics.WebMetrics;
 import io.millrace.listeners.request.Notices;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.record.UserScramCredentialRecord;
@@ -47,6 +49,7 @@ public final class WebPasswords {
   private final RateLimit userFailures;
   private final RateLimit addressFailures;
   private final Notices notices;
+  private final WebMetrics metrics;
 
   /// By a salted hash of the address, the name and the password. Without the address, a guess from
   /// elsewhere would be confirmed beyond the limit.
@@ -57,7 +60,11 @@ public final class WebPasswords {
 
   /// @param listeners tests whether a listener accepts a user's name and password
   public WebPasswords(
-      Host host, CommittedMetadata metadata, BiPredicate<String, String> listeners) {
+      Host host,
+      CommittedMetadata metadata,
+      BiPredicate<String, String> listeners,
+      WebMetrics metrics) {
+    this.metrics = metrics;
     this.metadata = metadata;
     this.listeners = listeners;
     this.stored = Users.ofCluster(metadata, host);
@@ -94,6 +101,17 @@ public final class WebPasswords {
     }
   }
 
+  /// Like [#check], but a password that no listener accepts is wrong too.
+  Optional<Proof> checkAsListener(String address, String name, String password)
+      throws InterruptedException {
+    Optional<Proof> proof = check(address, name, password);
+    if (proof.isPresent() && !proof.get().isOfListener) {
+      metrics.noteFailedAuthentication(WebMetrics.Method.PASSWORD);
+      return Optional.empty();
+    }
+    return proof;
+  }
+
   private Optional<Proof> remembered(String key) {
     return Optional.ofNullable(remembered.get(key)).filter(this::isValid);
   }
@@ -104,13 +122,15 @@ public final class WebPasswords {
       throw new HttpError(
               HttpReply.TOO_MANY_REQUESTS,
               "Too many wrong passwords came from " + address + ". Try again in a minute.")
-          .with("Retry-After", String.valueOf(FAILURE_PERIOD.toSeconds()));
+          .with("Retry-After", String.valueOf(FAILURE_PERIOD.toSeconds()))
+          .at(Limit.WRONG_PASSWORDS);
     }
     // Read before the check, so that a change in between invalidates the result.
     Map<Byte, UserScramCredentialRecord> credentials = metadata.committed().passwords().of(name);
     boolean isGiven = !name.isEmpty() && !password.isEmpty();
     boolean isOfListener = isGiven && listeners.test(name, password);
     if (!isOfListener && !(isGiven && stored.verifyPassword(name, password))) {
+      metrics.noteFailedAuthentication(WebMetrics.Method.PASSWORD);
       notices.log(address, "Refused a wrong user name or password over HTTP from " + address);
       return Optional.empty();
     }

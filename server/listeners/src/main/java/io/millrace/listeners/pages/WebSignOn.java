@@ -11,6 +11,7 @@ import io.millrace.http.SingleSignOn;
 import io.millrace.http.Target;
 import io.millrace.listeners.login.OpenIdProvider;
 import io.millrace.listeners.login.Principal;
+import io.millrace.listeners.metrics.WebMetrics;
 import io.millrace.listeners.request.Notices;
 import io.millrace.listeners.tunnel.Tunnels;
 import io.millrace.security.sasl.LoginException;
@@ -37,6 +38,7 @@ public final class WebSignOn implements SingleSignOn {
   private final PendingSignIns pending;
   private final RateLimit failures;
   private final Notices notices;
+  private final WebMetrics metrics;
 
   /// A person with the groups of one moment.
   private record Person(Principal principal, ProviderSession session, Tunnels tunnels)
@@ -67,7 +69,9 @@ public final class WebSignOn implements SingleSignOn {
     }
   }
 
-  public WebSignOn(Host host, int node, OpenIdProvider provider, Tunnels tunnels) {
+  public WebSignOn(
+      Host host, int node, OpenIdProvider provider, Tunnels tunnels, WebMetrics metrics) {
+    this.metrics = metrics;
     this.provider = provider;
     this.clock = host.clock();
     this.tunnels = tunnels;
@@ -136,6 +140,7 @@ public final class WebSignOn implements SingleSignOn {
   }
 
   private HttpError failure(HttpRequest request, IOException cause) {
+    metrics.noteFailedAuthentication(WebMetrics.Method.SIGN_ON);
     String reason = String.valueOf(cause.getMessage()).replaceAll("\\p{C}", " ");
     String line =
         "A sign-in from "

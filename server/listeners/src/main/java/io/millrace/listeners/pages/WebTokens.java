@@ -6,6 +6,7 @@ import io.millrace.http.HttpReply;
 import io.millrace.http.HttpRequest;
 import io.millrace.listeners.login.BearerTokens;
 import io.millrace.listeners.login.TokenUser;
+import io.millrace.listeners.metrics.WebMetrics;
 import io.millrace.listeners.request.Notices;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.security.sasl.LoginException;
@@ -20,8 +21,10 @@ public final class WebTokens {
 
   private final BearerTokens tokens;
   private final Notices notices;
+  private final WebMetrics metrics;
 
-  public WebTokens(BearerTokens tokens, Clock clock) {
+  public WebTokens(BearerTokens tokens, Clock clock, WebMetrics metrics) {
+    this.metrics = metrics;
     this.tokens = tokens;
     this.notices = new Notices(clock, LOG);
   }
@@ -37,6 +40,7 @@ public final class WebTokens {
   /// Returns the user of a request that [#hasToken]. Throws [HttpError] if that is refused.
   TokenUser verify(HttpRequest request) {
     if (!tokens.isEnabled()) {
+      metrics.noteFailedAuthentication(WebMetrics.Method.TOKEN);
       throw new HttpError(
               HttpReply.UNAUTHORIZED,
               "This node accepts no tokens: see "
@@ -47,6 +51,7 @@ public final class WebTokens {
     try {
       return tokens.verify(request.header("authorization").substring(SCHEME.length()).strip());
     } catch (LoginException e) {
+      metrics.noteFailedAuthentication(WebMetrics.Method.TOKEN);
       String line =
           ("Refused a token over HTTP from " + request.sender().host() + ": " + e.getMessage())
               .replaceAll("\\p{C}", " ");

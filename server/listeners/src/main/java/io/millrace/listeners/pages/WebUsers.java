@@ -122,8 +122,7 @@ public final class WebUsers {
   User signIn(HttpRequest request, String name, String password) throws InterruptedException {
     requireTls(request, "Passwords");
     return passwords
-        .check(request.sender().host(), name, password)
-        .filter(WebPasswords.Proof::isOfListener)
+        .checkAsListener(request.sender().host(), name, password)
         .map(proof -> new User(this, Principal.user(name), () -> passwords.isValid(proof)))
         .orElseThrow(() -> unauthorized("The user name or the password is wrong."));
   }

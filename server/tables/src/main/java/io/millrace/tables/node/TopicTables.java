@@ -5,6 +5,7 @@ import io.millrace.broker.Feature;
 import io.millrace.broker.api.ControllerReply;
 import io.millrace.broker.api.LocalController;
 import io.millrace.cluster.Part;
+import io.millrace.listeners.metrics.WebArea;
 import io.millrace.listeners.route.Guard;
 import io.millrace.listeners.route.Route;
 import java.util.List;
@@ -16,6 +17,11 @@ public final class TopicTables implements Feature {
   @Override
   public List<String> httpPaths() {
     return List.of(PATH);
+  }
+
+  @Override
+  public WebArea httpArea() {
+    return WebArea.CATALOG;
   }
 
   @Override
