@@ -33,6 +33,11 @@ public enum RegistryError {
     this.code = code;
   }
 
+  /// Whether the body of a response is this error.
+  public boolean isIn(String body) {
+    return body.startsWith("{\"error_code\":" + code + ",");
+  }
+
   public HttpError because(String message) {
     return this == UNAVAILABLE ? HttpError.temporary(code, message) : new HttpError(code, message);
   }

@@ -38,6 +38,8 @@ final class BatchValidator {
   private final ParsedSchemas parsed;
 
   private boolean hasMissedSchema;
+  private int recordCount;
+  private @Nullable Rejection rejection;
 
   BatchValidator(ValidationPolicy policy, Catalog catalog, ParsedSchemas parsed) {
     this.policy = policy;
@@ -48,6 +50,22 @@ final class BatchValidator {
   /// Whether a record was refused for a schema that a newer state of the registry may have.
   boolean hasMissedSchema() {
     return hasMissedSchema;
+  }
+
+  /// How many records were checked.
+  int recordCount() {
+    return recordCount;
+  }
+
+  /// Why the first bad record is bad; null if there was none.
+  @Nullable Rejection rejection() {
+    return rejection;
+  }
+
+  /// Notes the reason for a bad record, and returns its description.
+  private String reject(Rejection reason, String description) {
+    rejection = rejection == null ? reason : rejection;
+    return description;
   }
 
   List<InvalidBatchException.BadRecord> badRecords(ByteBuffer batches) {
@@ -71,12 +89,15 @@ final class BatchValidator {
             bad.add(
                 new InvalidBatchException.BadRecord(
                     record.index() + 1,
-                    "it has %d bytes when decompressed: %s".formatted(size, e.getMessage())));
+                    reject(
+                        Rejection.TOO_LARGE,
+                        "it has %d bytes when decompressed: %s".formatted(size, e.getMessage()))));
             break;
           }
           if (!record.next()) {
             break;
           }
+          recordCount++;
           String problem = keys.problem(record, record.keyPosition(), record.keySize());
           problem =
               problem != null
@@ -169,9 +190,13 @@ final class BatchValidator {
         Objects.requireNonNull(type).validate(scratch, size, memory);
         return null;
       } catch (RecordMemory.Exceeded e) {
-        return "its %s cannot be validated: %s".formatted(part.name(), e.getMessage());
+        return reject(
+            Rejection.TOO_LARGE,
+            "its %s cannot be validated: %s".formatted(part.name(), e.getMessage()));
       } catch (SchemaException e) {
-        return "its %s does not match schema %s: %s".formatted(part.name(), id, e.getMessage());
+        return reject(
+            Rejection.MISMATCH,
+            "its %s does not match schema %s: %s".formatted(part.name(), id, e.getMessage()));
       } finally {
         memory.restore(before);
       }
@@ -190,7 +215,9 @@ final class BatchValidator {
               .orElseThrow(
                   () ->
                       new SchemaException(
-                          "has no schema ID, which the topic requires: use a serializer for the schema registry"));
+                          reject(
+                              Rejection.NO_SCHEMA_ID,
+                              "has no schema ID, which the topic requires: use a serializer for the schema registry")));
       List<Version> versions = versions(named);
       ByteBuffer rest = ByteBuffer.wrap(start).position(named.bytes().length);
       RecordType selected =
@@ -202,8 +229,10 @@ final class BatchValidator {
           .noneMatch(each -> !each.isDeleted() && each.subject().name().equals(subject))) {
         hasMissedSchema = true;
         throw new SchemaException(
-            "has schema %s, which is no version of subject '%s'"
-                .formatted(named, Json.excerpt(subject)));
+            reject(
+                Rejection.WRONG_SUBJECT,
+                "has schema %s, which is no version of subject '%s'"
+                    .formatted(named, Json.excerpt(subject))));
       }
       prefix = Arrays.copyOf(start, rest.position());
       id = named;
@@ -228,7 +257,8 @@ final class BatchValidator {
                   .toList();
       if (found.isEmpty()) {
         hasMissedSchema = true;
-        throw new SchemaException("has schema " + named + ", which the registry lacks");
+        throw new SchemaException(
+            reject(Rejection.UNKNOWN_SCHEMA, "has schema " + named + ", which the registry lacks"));
       }
       return found;
     }
@@ -238,7 +268,10 @@ final class BatchValidator {
         return parsed.of(catalog, version).select(afterId);
       } catch (SchemaException e) {
         throw new SchemaException(
-            "cannot be read with schema " + version.id() + ": " + e.getMessage(), e);
+            reject(
+                Rejection.MISMATCH,
+                "cannot be read with schema " + version.id() + ": " + e.getMessage()),
+            e);
       }
     }
 

@@ -135,6 +135,15 @@ public final class RegistryService {
     return own.isEmpty() ? RegistryState.EMPTY : replica.recent(own.get());
   }
 
+  /// Like [#recent], but empty if this broker has no copy of the state. It never reads a first one.
+  Optional<RegistryState> loaded() throws InterruptedException {
+    ClusterImage image = broker.metadata.committed();
+    Optional<Topic> own = topic.isOwned(image) ? topic.find(image) : Optional.empty();
+    return own.isPresent() && replica.hasRead(own.get())
+        ? Optional.of(replica.recent(own.get()))
+        : Optional.empty();
+  }
+
   /// Returns a state with all changes that were acknowledged before this call.
   RegistryState current(Deadline deadline) throws IOException, InterruptedException {
     boolean isCertain = topic.isOwned(broker.metadata.committed()) || broker.latest.await();

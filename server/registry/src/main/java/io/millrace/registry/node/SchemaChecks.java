@@ -35,13 +35,19 @@ public final class SchemaChecks implements BatchCheck {
   private final CommittedMetadata metadata;
   private final Clock clock;
   private final Notices notices;
+  private final ValidationMetrics metrics;
   private volatile Policies policies;
 
   /// The policies that were needed since any setting last changed.
   private record Policies(ClusterImage image, Map<String, Optional<ValidationPolicy>> byTopic) {}
 
-  public SchemaChecks(
-      RegistryTopic registryTopic, LazyRegistry registry, CommittedMetadata metadata, Clock clock) {
+  SchemaChecks(
+      RegistryTopic registryTopic,
+      LazyRegistry registry,
+      CommittedMetadata metadata,
+      Clock clock,
+      ValidationMetrics metrics) {
+    this.metrics = metrics;
     this.registryTopic = registryTopic;
     this.registry = registry;
     this.metadata = metadata;
@@ -84,6 +90,10 @@ public final class SchemaChecks implements BatchCheck {
 
   @SuppressWarnings("ReferenceEquality") // an unchanged catalog is the same object
   private void validate(ValidationPolicy policy, ByteBuffer batches) throws InterruptedException {
+    long beginNanos = clock.nanos();
+    int records = 0;
+    // Stays if the batch is refused before its records are judged.
+    Rejection rejection = Rejection.UNREADABLE;
     try {
       RegistryService service = registry.get();
       Catalog recent = service.recent().catalog();
@@ -93,9 +103,12 @@ public final class SchemaChecks implements BatchCheck {
         // The schema may have been registered a moment ago, through another broker.
         Catalog current = service.current(clock.deadlineIn(PATIENCE)).catalog();
         if (current != recent) {
-          bad = new BatchValidator(policy, current, service.parsed()).badRecords(batches);
+          validator = new BatchValidator(policy, current, service.parsed());
+          bad = validator.badRecords(batches);
         }
       }
+      records = validator.recordCount();
+      rejection = validator.rejection();
       if (!bad.isEmpty()) {
         throw new InvalidBatchException(
             ErrorCode.INVALID_RECORD,
@@ -103,9 +116,11 @@ public final class SchemaChecks implements BatchCheck {
             bad);
       }
     } catch (HttpError e) {
+      rejection = Rejection.REGISTRY_UNAVAILABLE;
       throw new InvalidBatchException(
           ErrorCode.INVALID_RECORD, "the topic's records cannot be validated. " + e.getMessage());
     } catch (IOException e) {
+      rejection = Rejection.REGISTRY_UNAVAILABLE;
       notices.log(
           "unavailable",
           "Producers have to retry, because the schema registry is not available: "
@@ -113,6 +128,8 @@ public final class SchemaChecks implements BatchCheck {
       // Every client retries after this error.
       throw new InvalidBatchException(
           ErrorCode.NOT_ENOUGH_REPLICAS, "the schema registry is not available: " + e.getMessage());
+    } finally {
+      metrics.note(policy.topic(), records, clock.nanos() - beginNanos, rejection);
     }
   }
 }

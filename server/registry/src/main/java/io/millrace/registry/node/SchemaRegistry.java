@@ -6,10 +6,13 @@ import io.millrace.broker.api.LatestMetadata;
 import io.millrace.cluster.Node;
 import io.millrace.cluster.Part;
 import io.millrace.host.Clock;
+import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.metrics.WebArea;
 import io.millrace.listeners.pages.UserPage;
 import io.millrace.listeners.route.Guard;
 import io.millrace.listeners.route.Route;
 import io.millrace.protocol.message.FetchSchemasRequest;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The schema registry, and the validation of records against it.
@@ -18,6 +21,11 @@ public final class SchemaRegistry implements Feature {
   public List<String> httpPaths() {
     return List.of(
         "subjects", "schemas", "compatibility", "config", "mode", "contexts", "associations");
+  }
+
+  @Override
+  public WebArea httpArea() {
+    return WebArea.REGISTRY;
   }
 
   @Override
@@ -39,20 +47,26 @@ public final class SchemaRegistry implements Feature {
                 broker.locator(),
                 node.withSelf(List.of(fetch), broker.peers()),
                 node.config().node().budgets().coordinators().schemaBytes()));
-    broker.hooks().batchChecks().add(new SchemaChecks(topic, registry, broker.metadata(), clock));
+    ValidationMetrics validation = new ValidationMetrics(broker.metadata());
+    broker
+        .hooks()
+        .batchChecks()
+        .add(new SchemaChecks(topic, registry, broker.metadata(), clock, validation));
     UserPage page =
         (request, rights) ->
-            registry
-                .get()
-                .call(
-                    request.method(),
-                    request.target(),
-                    request.isReadOnly() ? "" : request.text(),
-                    rights);
+            registry.call(
+                request.method(),
+                request.target(),
+                request.isReadOnly() ? "" : request.text(),
+                rights);
     httpPaths().forEach(path -> broker.hooks().pages().put(path, page));
     // The handler authorizes each call by its subject, as the HTTP page does.
     Route<?> call =
         new Route<>(new SchemaRegistryHandler(registry, broker.authorizer()), Guard.none());
-    return List.of(Part.serving(List.of(fetch, call)));
+    List<MetricSource> metrics = new ArrayList<>(registry.metrics());
+    metrics.add(validation);
+    return List.of(new RegistryPart(List.of(fetch, call), metrics));
   }
+
+  private record RegistryPart(List<Route<?>> routes, List<MetricSource> metrics) implements Part {}
 }

@@ -62,7 +62,7 @@ public record SchemaRegistryHandler(LazyRegistry registry, Optional<Authorizer> 
       reply =
           request.isForwarded()
               ? registry.get().forwarded(request.method(), target, body)
-              : registry.get().call(request.method(), target, body, rights);
+              : registry.call(request.method(), target, body, rights);
     } catch (HttpError e) {
       reply = e.reply();
     } catch (IOException e) {

@@ -99,6 +99,11 @@ final class SchemaReplica {
     return last.topicId.equals(topic.id()) ? last.state : RegistryState.EMPTY;
   }
 
+  /// Whether a state of this topic was read before.
+  boolean hasRead(Topic topic) {
+    return position.topicId.equals(topic.id());
+  }
+
   /// Makes the next call of [#recent] ask the leader.
   void expire() {
     freshUntil = clock.deadlineIn(Duration.ZERO);

@@ -1,6 +1,7 @@
 package io.millrace.registry.state;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,6 +74,26 @@ public final class Catalog {
 
   long heapBytes() {
     return heapBytes;
+  }
+
+  /// How much a catalog has that is not deleted.
+  ///
+  /// @param schemas versions of several subjects may share one
+  public record Size(int subjects, int versions, int schemas) {}
+
+  /// Counts by visiting every version.
+  public Size size() {
+    Set<Subject> subjects = new HashSet<>();
+    Set<Id> ids = new HashSet<>();
+    int count = 0;
+    for (Version version : versions.values()) {
+      if (!version.isDeleted()) {
+        subjects.add(version.subject());
+        ids.add(new Id(version.subject().context(), version.id()));
+        count++;
+      }
+    }
+    return new Size(subjects.size(), count, ids.size());
   }
 
   public Optional<Version> find(Version.Key key) {
