@@ -33,6 +33,7 @@ final class ArchiveTest {
     assertThat(java.toFile().setExecutable(true)).isTrue();
 
     String folder = archive.getFileName().toString().replace(".tar.gz", "");
+    assertThat(directory.resolve(folder + "/grafana/millrace.json")).isNotEmptyFile();
     // Kerberos finds these as services, so jdeps does not report them.
     assertThat(Files.readString(directory.resolve(folder + "/runtime/release")))
         .contains("jdk.security.auth", "jdk.security.jgss");
