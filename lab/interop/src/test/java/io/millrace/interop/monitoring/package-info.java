@@ -1,0 +1,5 @@
+/// The dashboard and the alerts, with a real Prometheus.
+@NullMarked
+package io.millrace.interop.monitoring;
+
+import org.jspecify.annotations.NullMarked;
