@@ -1,5 +1,7 @@
 package io.millrace.broker;
 
+import java.time.Instant;
+import java.util.Map;
 import io.millrace.broker.api.ControllerLink;
 import io.millrace.broker.api.LocalController;
 import io.millrace.broker.replicas.PartitionLocator;
@@ -136,6 +138,11 @@ public final class BrokerServices {
   /// Empty if ACLs are off. Only handlers whose guard cannot decide need it.
   public Optional<Authorizer> authorizer() {
     return security.authorizer();
+  }
+
+  /// When the certificates of the listeners with TLS expire, by listener.
+  public Map<String, Instant> certificateEnds() {
+    return connections.certificateEnds();
   }
 
   /// The traffic and the request times of this broker.

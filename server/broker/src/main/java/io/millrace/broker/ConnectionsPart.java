@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import java.util.LinkedHashMap;
 import io.millrace.broker.api.ApiVersionsHandler;
 import io.millrace.broker.api.access.AccessRoutes;
 import io.millrace.cluster.Node;
@@ -172,12 +173,17 @@ final class ConnectionsPart implements Part {
     page.gauge(
         "millrace_certificate_end_timestamp_seconds",
         "When the certificate of a listener with TLS expires, in seconds since 1970.");
-    for (Listeners.Bound listener : listeners.all()) {
-      Optional<Instant> end = listener.tls().flatMap(Tls::expiry);
-      if (end.isPresent()) {
-        page.sample(Labels.of("listener", listener.name()), end.get().getEpochSecond());
-      }
+    for (Map.Entry<String, Instant> each : certificateEnds().entrySet()) {
+      page.sample(Labels.of("listener", each.getKey()), each.getValue().getEpochSecond());
     }
+  }
+
+  Map<String, Instant> certificateEnds() {
+    Map<String, Instant> ends = new LinkedHashMap<>();
+    for (Listeners.Bound listener : listeners.all()) {
+      listener.tls().flatMap(Tls::expiry).ifPresent(end -> ends.put(listener.name(), end));
+    }
+    return ends;
   }
 
   /// Accepts connections from other voters, because an election needs a majority of them.

@@ -50,6 +50,7 @@ final class SecurityPart implements Part {
       AccessRoutes access = controller.subjects().access();
       routes.addAll(access.atBroker());
       routes.add(access.ofCaller(authorizer));
+      routes.add(access.ofMask(authorizer));
       routes.addAll(access.ofTokens(node.host(), authorizer, controller.link()));
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.observe;
 
+import io.millrace.observe.history.DescribeActivityHandler;
 import io.millrace.broker.BrokerServices;
 import io.millrace.cluster.Node;
 import io.millrace.cluster.Part;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Samples the metrics of a broker for the charts of the console.
+/// Samples the metrics of a broker for the charts, lists and alerts of the console.
 final class HistoryPart implements Part {
   private final Node node;
   private final Optional<Sampler> sampler;
@@ -30,10 +31,11 @@ final class HistoryPart implements Part {
             ? Optional.of(
                 new Sampler(history, broker.observer(), broker.partitions(), broker.hooks().lags()))
             : Optional.empty();
-    // The handler leaves out the series of topics and groups that the user may not describe.
+    // The handlers leave out the topics and groups that the user may not describe.
     routes =
         List.of(
-            new Route<>(new DescribeHistoryHandler(history, broker.authorizer()), Guard.none()));
+            new Route<>(new DescribeHistoryHandler(history, broker.authorizer()), Guard.none()),
+ new Route<>(new DescribeActivityHandler(broker, sampler), Guard.none()));
   }
 
   @Override

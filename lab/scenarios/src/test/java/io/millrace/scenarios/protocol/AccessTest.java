@@ -181,6 +181,8 @@ final class AccessTest {
               case API_VERSIONS,
                   DESCRIBE_CLUSTER,
                   DESCRIBE_CALLER,
+ DESCRIBE_ACTIVITY,
+ DESCRIBE_MASK,
                   SASL_HANDSHAKE,
                   SASL_AUTHENTICATE,
                   DESCRIBE_TABLES,

@@ -95,6 +95,8 @@ final class RefusalsTest {
           ApiKey.SASL_HANDSHAKE,
           ApiKey.SASL_AUTHENTICATE,
           ApiKey.DESCRIBE_CALLER,
+ ApiKey.DESCRIBE_ACTIVITY,
+ ApiKey.DESCRIBE_MASK,
           ApiKey.DESCRIBE_CLUSTER,
           ApiKey.DESCRIBE_TABLES,
           ApiKey.LIST_GROUPS,

@@ -4,6 +4,7 @@ import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClientRecords;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureRange;
+import io.millrace.metadata.MaskSettings;
 import io.millrace.metadata.SchemaSettings;
 import io.millrace.metadata.Trash;
 import io.millrace.metadata.archive.Archive;
@@ -94,6 +95,7 @@ public final class SupportedFeatures {
     ranges.put(Mirrors.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Memberships.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Tables.FEATURE, new FeatureRange((short) 1, (short) 1));
+    ranges.put(MaskSettings.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Trash.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Archive.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Archive.TICKETS_FEATURE, new FeatureRange((short) 1, (short) 1));

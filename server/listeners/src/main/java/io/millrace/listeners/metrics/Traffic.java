@@ -38,6 +38,11 @@ public final class Traffic implements DetailedSource {
     final LongAdder failedProduceRequests = new LongAdder();
     final LongAdder fetchRequests = new LongAdder();
     final LongAdder failedFetchRequests = new LongAdder();
+    private final RecentProducers producers = new RecentProducers();
+
+    public RecentProducers producers() {
+      return producers;
+    }
 
     public long bytesIn() {
       return bytesIn.sum();

@@ -13,7 +13,7 @@ import java.util.regex.PatternSyntaxException;
 /// The allowed values of a setting, within its type. The tables write them as `any`, `>= 1`,
 /// `1..9`, `1..9 or -1`, `of a, b` (of a list: of its elements), `some of a, b` (a list that is not
 /// empty), `any case of a, b`, `not empty`, `unique` (a list in which repeated elements count
-/// once), `throttled replicas`, `counts of hosts`, `client patterns` or `offset reset`.
+/// once), `throttled replicas`, `counts of hosts`, `client patterns`, `offset reset` or `mask rules`.
 sealed interface Constraint {
 
   /// Returns why a parsed value is not allowed, phrased to follow the value in a sentence; empty if
@@ -56,6 +56,7 @@ sealed interface Constraint {
       case "counts of hosts" -> new CountsOfHosts();
       case "client patterns" -> new ClientPatterns();
       case "offset reset" -> new OffsetReset();
+      case "mask rules" -> new Masks();
       default -> parseRange(text);
     };
   }
@@ -216,6 +217,19 @@ sealed interface Constraint {
       return allowed
           ? Optional.empty()
           : Optional.of("must be host:count pairs such as 10.0.0.7:100,backup.example:5");
+    }
+  }
+
+  /// The text of [MaskRules].
+  record Masks() implements Constraint {
+    @Override
+    public Optional<String> validationError(Object value) {
+      try {
+        var _ = MaskRules.parse(value.toString());
+        return Optional.empty();
+      } catch (IllegalArgumentException e) {
+        return Optional.of(String.valueOf(e.getMessage()));
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import io.millrace.metadata.ClientRecords;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.MaskSettings;
 import io.millrace.metadata.SchemaSettings;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.PendingCommands.Pending;
@@ -146,6 +147,10 @@ final class Proposals {
             : ClientRecords.unsupportingNode(
                     records, speculative, log.quorum().describe().leaderId())
                 .or(() -> SchemaSettings.unsupportingBroker(records, speculative))
+                .or(
+                    () ->
+                        MaskSettings.unsupportingNode(
+                            records, speculative, log.quorum().describe().leaderId()))
                 .or(
                     () ->
                         records.stream().anyMatch(TableRules::isAbout)

@@ -6,7 +6,10 @@ import io.millrace.host.Entropy;
 import io.millrace.metadata.Acl;
 import io.millrace.metadata.ClientRecords;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.FeatureRange;
+import io.millrace.metadata.MaskSettings;
+import io.millrace.metadata.Topic;
 import io.millrace.metadata.controller.access.AlterMemberships;
 import io.millrace.metadata.controller.access.CreateAcls;
 import io.millrace.metadata.controller.decision.Command;
@@ -25,7 +28,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Groups, mirrors and tables beside nodes that do not know them.
+/// Groups, mirrors, tables and masks beside nodes that do not know them.
 final class OlderNodesTest {
   private final Entropy entropy = new SeededEntropy(1);
   private final TestController controller = new TestController(Clusters.DEFAULTS);
@@ -59,6 +62,26 @@ final class OlderNodesTest {
                   .message())
           .contains("without groups of users");
     }
+  }
+
+  @Test
+  void aMaskWaitsForTheLastOlderNodeAndThenKeepsItOut() {
+    ClusterImage mixed =
+        Clusters.after(ClusterImage.EMPTY, entropy, node(1, MaskSettings.FEATURE), node(2));
+    ClusterImage upgraded = Clusters.after(mixed, entropy, node(2, MaskSettings.FEATURE));
+    List<MetadataRecord> records =
+        List.of(
+            Topic.empty("t", new Uuid(1, 1)).toRecord(),
+            ConfigResource.topic("t").toRecord("console.mask", "key"));
+
+    assertThat(MaskSettings.unsupportingNode(records, mixed, 1)).contains(2);
+    assertThat(MaskSettings.unsupportingNode(records, upgraded, 1)).isEmpty();
+    assertThat(
+            controller
+                .decide(Clusters.apply(upgraded, records), node(2), entropy)
+                .answer()
+                .message())
+        .contains("without masked fields");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.millrace.observe.history;
 
+import io.millrace.broker.metrics.Backlog;
 import io.millrace.host.Clock;
 import io.millrace.listeners.metrics.DetailedSource;
 import io.millrace.listeners.metrics.Observer;
@@ -15,12 +16,12 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Adds the current values to the [History], once a step.
+/// Adds the current values to the [History] and the [Activity], once a step.
 public final class Sampler {
   private static final Logger LOG = LoggerFactory.getLogger(Sampler.class);
 
   /// Limits the work for the lag of groups, which takes a read for each lagging partition.
-  private static final int MAX_GROUP_SERIES = 10_000;
+  private static final int MAX_GROUP_SERIES = 30_000;
 
   private final History history;
   private final Clock clock;
@@ -32,6 +33,7 @@ public final class Sampler {
   private Map<History.Key, Long> before = Map.of();
 
   private long beforeNanos;
+  private volatile Activity activity = Activity.NONE;
 
   /// @param groups the metrics of consumer groups and of share groups
   public Sampler(
@@ -54,11 +56,15 @@ public final class Sampler {
       long slot = clock.wallMs() / Series.STEP_MS;
       Map<History.Key, Double> values = new LinkedHashMap<>();
       try {
-        rates(values);
+        double seconds = rates(values);
         latencies(values);
+        GroupSamples samples = new GroupSamples();
+        long leftOut = 0;
         for (DetailedSource source : groups) {
-          var _ = source.writeTo(new GroupLags(values), MAX_GROUP_SERIES);
+          leftOut += source.writeTo(samples, MAX_GROUP_SERIES);
         }
+        samples.all().forEach((id, sample) -> addLag(values, id, sample));
+        activity = activity.plus(values, samples.all(), seconds, openTransactions(), leftOut > 0);
       } catch (IOException | RuntimeException e) {
         LOG.warn("The charts lack some values of this step", e);
       }
@@ -66,7 +72,32 @@ public final class Sampler {
     }
   }
 
-  private void rates(Map<History.Key, Double> values) {
+  Activity activity() {
+    return activity;
+  }
+
+  private static void addLag(
+      Map<History.Key, Double> values, String group, GroupSamples.Sample sample) {
+    values.put(new History.Key(History.Kind.GROUP, group, -1, "lag-records"), (double) sample.lag);
+    if (sample.seconds >= 0) {
+      values.put(new History.Key(History.Kind.GROUP, group, -1, "lag-seconds"), sample.seconds);
+    }
+  }
+
+  private Map<String, Long> openTransactions() {
+    Map<String, Long> agesMs = new TreeMap<>();
+    for (LedPartition partition : partitions.led()) {
+      long first = partition.log().firstUnstableOffset();
+      long timeMs = first == Long.MAX_VALUE ? -1 : Backlog.of(partition, first).timeMs();
+      if (timeMs >= 0) {
+        agesMs.merge(partition.name().topic(), clock.wallMs() - timeMs, Math::max);
+      }
+    }
+    return agesMs;
+  }
+
+  /// Returns the seconds since the last step.
+  private double rates(Map<History.Key, Double> values) {
     long nanos = clock.nanos();
     double seconds = Math.max(1, nanos - beforeNanos) / 1e9;
     Map<History.Key, Long> now = new LinkedHashMap<>();
@@ -110,6 +141,7 @@ public final class Sampler {
                     / Math.max(1, sums[1])));
     before = now;
     beforeNanos = nanos;
+    return seconds;
   }
 
   private static void addRate(Map<History.Key, Double> values, History.Key key, double rate) {

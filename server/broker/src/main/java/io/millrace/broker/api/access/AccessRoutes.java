@@ -114,6 +114,11 @@ public final class AccessRoutes {
         open(new DescribeCallerHandler(local.metadata(), authorizer, new Notices(local.clock()))));
   }
 
+  /// The route with which the console learns what to hide from its user.
+  public Route<?> ofMask(Optional<Authorizer> authorizer) {
+    return latest.before(open(new DescribeMaskHandler(local.metadata(), authorizer)));
+  }
+
   /// The routes for delegation tokens. Their handlers do the authorization, because it depends on
   /// the owner and the renewers of each token.
   public List<Route<?>> ofTokens(Host host, Optional<Authorizer> authorizer, ControllerLink link) {

@@ -1,5 +1,6 @@
 package io.millrace.broker.api.record;
 
+import io.millrace.listeners.metrics.RecentProducers;
 import io.millrace.host.Deadline;
 import io.millrace.listeners.metrics.Traffic;
 import io.millrace.protocol.ApiMessage;
@@ -18,13 +19,19 @@ final class Appends {
 
   private final boolean isAll;
   private final Traffic traffic;
+  private final RecentProducers.Sender sender;
+  private final long arrivedMs;
   private final List<Append> unfinished = new ArrayList<>(0);
 
   /// Whether the last of them has a listener.
   private boolean isWatched;
 
   /// @param isAll whether the request has `acks=all`
-  Appends(int topicCount, boolean isAll, Traffic traffic) {
+  /// @param arrivedMs the time of the request
+  Appends(
+      int topicCount, boolean isAll, Traffic traffic, RecentProducers.Sender sender, long arrivedMs) {
+    this.sender = sender;
+    this.arrivedMs = arrivedMs;
     this.isAll = isAll;
     this.traffic = traffic;
     topics = new ArrayList<>(topicCount);
@@ -127,9 +134,11 @@ final class Appends {
         messages += append.messages();
         hasFailed |= append.error() != ErrorCode.NONE;
       }
-      traffic
-          .of(topics.get(i).name(), topics.get(i).topicId())
-          .noteProduced(bytes, messages, hasFailed);
+      Traffic.Counts counts = traffic.of(topics.get(i).name(), topics.get(i).topicId());
+      counts.noteProduced(bytes, messages, hasFailed);
+      if (messages > 0) {
+        counts.producers().note(sender, messages, arrivedMs);
+      }
       allBytes += bytes;
       allMessages += messages;
       hasAnyFailed |= hasFailed;

@@ -1,5 +1,6 @@
 package io.millrace.broker.api.record;
 
+import io.millrace.listeners.metrics.RecentProducers;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
@@ -92,7 +93,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       throws IOException, InterruptedException {
     short acks = request.acks();
     ProduceVerification.Verified verified = verification.verify(request, context);
-    Appends appends = new Appends(request.topicData().size(), acks == ACKS_ALL, traffic);
+    Appends appends = new Appends(request.topicData().size(), acks == ACKS_ALL, traffic, RecentProducers.Sender.of(context), clock.wallMs());
     for (ProduceRequest.TopicProduceData topic : request.topicData()) {
       List<Append> ofTopic = new ArrayList<>(topic.partitionData().size());
       for (ProduceRequest.PartitionProduceData data : topic.partitionData()) {

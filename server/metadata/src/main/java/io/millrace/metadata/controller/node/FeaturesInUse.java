@@ -2,6 +2,7 @@ package io.millrace.metadata.controller.node;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureRange;
+import io.millrace.metadata.MaskSettings;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.mirror.Mirrors;
@@ -26,6 +27,9 @@ final class FeaturesInUse {
     }
     if (!supported.containsKey(Tables.FEATURE) && !image.tables().byId().isEmpty()) {
       return refusal(node, "tables");
+    }
+    if (!supported.containsKey(MaskSettings.FEATURE) && MaskSettings.isInUse(image)) {
+      return refusal(node, "masked fields");
     }
     // Older versions could store ACLs for groups. Their nodes may restart until they are upgraded.
     boolean isUpgraded = image.nodes().firstWithout(Memberships.FEATURE, -1).isEmpty();
