@@ -15,6 +15,10 @@ public final class Glob {
   private final Pattern pattern;
 
   public Glob(String text) {
+    this(text, false);
+  }
+
+  public Glob(String text, boolean ignoresCase) {
     StringBuilder regex = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
       char each = text.charAt(i);
@@ -25,7 +29,10 @@ public final class Glob {
             default -> Pattern.quote(String.valueOf(each));
           });
     }
-    this.pattern = Pattern.compile(regex.toString(), Pattern.DOTALL);
+    this.pattern =
+        Pattern.compile(
+            regex.toString(),
+            Pattern.DOTALL | (ignoresCase ? Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE : 0));
   }
 
   /// The topics of these names, where names may be patterns. Each comes once.

@@ -2,6 +2,8 @@ package io.millrace.cli.group;
 
 import io.millrace.cli.client.Amounts;
 import io.millrace.cli.client.ClientCommand;
+import io.millrace.cli.client.ClientCommand.Output;
+import io.millrace.cli.client.ClientCommand.Rows;
 import io.millrace.client.Client;
 import io.millrace.coordinator.lag.LagVerdict;
 import io.millrace.coordinator.lag.Speed;
@@ -91,7 +93,7 @@ public final class GroupLag extends ClientCommand {
     // JSON has the rows of all groups in one array.
     Rows all = rows();
     for (Map.Entry<String, LagSample> group : samples.entrySet()) {
-      LagReport report = LagReport.of(client, group.getKey(), group.getValue());
+      LagReport report = LagReport.of(client, group.getKey(), group.getValue(), _ -> true);
       if (output == Output.table) {
         print(report, out);
       } else {

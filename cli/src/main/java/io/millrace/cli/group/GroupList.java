@@ -1,12 +1,16 @@
 package io.millrace.cli.group;
 
 import io.millrace.cli.client.ClientCommand;
+import io.millrace.cli.client.ClientCommand.Output;
+import io.millrace.cli.client.ClientCommand.Rows;
+import io.millrace.cli.client.Glob;
 import io.millrace.client.Client;
 import io.millrace.client.admin.GroupSummary;
 import io.millrace.ops.lag.GroupLags;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /// `millrace group list`
 @Command(
@@ -15,6 +19,15 @@ import picocli.CommandLine.Option;
     description = "Lists groups with their lag.",
     mixinStandardHelpOptions = true)
 public final class GroupList extends ClientCommand {
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "PATTERN",
+      description = "Only groups that match; * is a wildcard.")
+  private String pattern = "*";
+
+  @Option(names = "--ignore-case", description = "Matches the pattern in any case.")
+  private boolean ignoresCase;
 
   @Option(
       names = "--type",
@@ -31,9 +44,10 @@ public final class GroupList extends ClientCommand {
   @Override
   public int run(Client client, PrintWriter out) {
     Rows rows = new Rows("group", "type", "state", "behind", "seconds").heading("behind", "lag");
+    Glob ids = new Glob(pattern, ignoresCase);
     GroupLags lags = new GroupLags(client);
     for (GroupSummary group : client.admin().groups().list()) {
-      if (type.isEmpty() || group.type().equalsIgnoreCase(type)) {
+      if (ids.matches(group.id()) && (type.isEmpty() || group.type().equalsIgnoreCase(type))) {
         GroupLags.Total lag = lags.total(group);
         if (!isLaggingOnly || lag.records() != 0) {
           rows.add(group.id(), group.type(), group.state(), lag.records(), lag.seconds());

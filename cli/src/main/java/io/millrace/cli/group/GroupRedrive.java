@@ -1,6 +1,8 @@
 package io.millrace.cli.group;
 
 import io.millrace.cli.client.ClientCommand;
+import io.millrace.cli.client.ClientCommand.Output;
+import io.millrace.cli.client.ClientCommand.Rows;
 import io.millrace.cli.client.Glob;
 import io.millrace.client.Client;
 import io.millrace.client.error.ClientException;
@@ -117,7 +119,10 @@ final class GroupRedrive extends ClientCommand {
         .forEach(
             result ->
                 rows.add(
-                    result.label(), tally.count(result), tally.example(result), result.meaning()));
+                    result.label(),
+                    tally.count(result),
+                    tally.example(result),
+                    result.meaning(isDryRun)));
     if (output != Output.table || !tally.results().isEmpty()) {
       rows.print(out, output);
     }

@@ -17,6 +17,7 @@ import io.millrace.client.work.Order;
 import io.millrace.host.Deadline;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.ops.record.DecodedRecord;
+import io.millrace.ops.record.RecordFilter;
 import io.millrace.ops.record.RecordPrinter;
 import io.millrace.protocol.TopicPartition;
 import java.io.BufferedOutputStream;
@@ -49,11 +50,20 @@ public class Consume extends ClientCommand {
 
   @Mixin final Selection selection = new Selection();
 
+  @Option(
+      names = "--where",
+      paramLabel = "CONDITIONS",
+      description =
+          "Only records whose fields meet conditions, such as 'value.total >= 100 and header.source = web'.")
+  private String where = "";
+
   @Option(names = "-o", paramLabel = "FORMAT", description = RecordPrinter.HELP)
   private String output = "%v\\n";
 
   @Option(names = "--decode", paramLabel = "HOW", description = RecordPrinter.DECODE_HELP)
   private RecordPrinter.@Nullable Decoding decoding;
+
+  @Mixin private final FormatOptions formats = new FormatOptions();
 
   @Mixin private final RegistryOptions registry = new RegistryOptions();
 
@@ -105,11 +115,12 @@ public class Consume extends ClientCommand {
       RecordPrinter printer =
           new RecordPrinter(lines, output, isShownOnTerminal() && !isCount, decoding);
       Predicate<StoredRecord<byte[], byte[]>> filter = selection.filter();
+      RecordFilter fields = new RecordFilter("", where);
       RecordDecoder decoder = RecordDecoder.of(this, client, registry, decoding);
       RecordSink sink =
           record -> {
-            DecodedRecord decoded = decoder.decode(record);
-            if (filter.test(decoded.searched())) {
+            DecodedRecord decoded = formats.apply(record, decoder);
+            if (filter.test(decoded.searched()) && (fields.isEmpty() || fields.test(decoded))) {
               print(decoded, printer, printed);
             }
           };
@@ -170,9 +181,10 @@ public class Consume extends ClientCommand {
         || isCount
         || selection.to != null
         || !selection.partitions.isEmpty()
-        || selection.hasFilters()) {
+        || selection.hasFilters()
+        || !where.isEmpty()) {
       throw new IllegalArgumentException(
-          "--queue prints and accepts every record that it gets: -g, --to, -p, --count, --key, --header and --grep do not go with it");
+          "--queue prints and accepts every record that it gets: -g, --to, -p, --count, --key, --header, --grep, --contains and --where do not go with it");
     }
     if (isCommitted || isUncommitted) {
       throw new IllegalArgumentException(

@@ -39,6 +39,8 @@ public final class Find extends ClientCommand {
   @Option(names = "--decode", paramLabel = "HOW", description = RecordPrinter.DECODE_HELP)
   private RecordPrinter.@Nullable Decoding decoding;
 
+  @Mixin private final FormatOptions formats = new FormatOptions();
+
   @Mixin private final RegistryOptions registry = new RegistryOptions();
 
   @Override
@@ -47,6 +49,7 @@ public final class Find extends ClientCommand {
     RecordPrinter printer;
     try {
       printer = new RecordPrinter(line, output, isShownOnTerminal(), decoding);
+      var _ = formats.key.matcher(key);
     } catch (IllegalArgumentException e) {
       throw usageError(String.valueOf(e.getMessage()));
     }
@@ -60,11 +63,12 @@ public final class Find extends ClientCommand {
               client,
               Partitions.of(client.describe(topic)),
               key,
+              formats.key,
               keys(client, decoder),
               searched::set);
     }
     if (found.isPresent()) {
-      printer.print(decoder.decode(found.get()));
+      printer.print(formats.apply(found.get(), decoder));
       printer.end();
       line.flush();
       return OK;

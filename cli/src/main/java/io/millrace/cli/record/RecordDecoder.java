@@ -4,7 +4,6 @@ import io.millrace.cli.client.ClientCommand;
 import io.millrace.cli.client.RegistryOptions;
 import io.millrace.client.Client;
 import io.millrace.client.record.StoredRecord;
-import io.millrace.ops.record.DecodedRecord;
 import io.millrace.ops.record.RecordPrinter.Decoding;
 import io.millrace.ops.record.SchemaCoding;
 import io.millrace.schema.Decoded;
@@ -67,16 +66,11 @@ final class RecordDecoder {
     this.warnings = warnings;
   }
 
-  DecodedRecord decode(StoredRecord<byte[], byte[]> record) throws IOException {
-    return new DecodedRecord(record, key(record), part(record, true));
-  }
-
   @Nullable Decoded key(StoredRecord<byte[], byte[]> record) throws IOException {
     return part(record, false);
   }
 
-  private @Nullable Decoded part(StoredRecord<byte[], byte[]> record, boolean isValue)
-      throws IOException {
+  @Nullable Decoded part(StoredRecord<byte[], byte[]> record, boolean isValue) throws IOException {
     byte[] bytes = isValue ? record.value() : record.key();
     if (bytes == null || decoding == null || !decoding.usesSchemas()) {
       return null;

@@ -9,6 +9,7 @@ import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.ops.offset.Position;
+import io.millrace.ops.record.RecordFilter;
 import io.millrace.protocol.TopicPartition;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -72,6 +73,12 @@ final class Selection {
       description = "Only records whose value contains a match.")
   @Nullable String grep;
 
+  @Option(
+      names = "--contains",
+      paramLabel = "TEXT",
+      description = "Only records whose key, value or a header contains the text, ignoring case.")
+  String text = "";
+
   private static Position position(@Nullable String text, Position otherwise, String option) {
     try {
       return text == null ? otherwise : Position.parse(text, Instant.now(), ZoneId.systemDefault());
@@ -108,7 +115,7 @@ final class Selection {
   }
 
   boolean hasFilters() {
-    return key != null || grep != null || !headers.isEmpty();
+    return key != null || grep != null || !headers.isEmpty() || !text.isEmpty();
   }
 
   /// Throws `IllegalArgumentException` with a message for the user.
@@ -142,7 +149,7 @@ final class Selection {
 
   /// Throws `IllegalArgumentException` with a message for the user.
   Predicate<StoredRecord<byte[], byte[]>> filter() {
-    Predicate<StoredRecord<byte[], byte[]>> filter = record -> true;
+    Predicate<StoredRecord<byte[], byte[]>> filter = new RecordFilter(text, "")::containsText;
     if (key != null) {
       Glob wanted = new Glob(key);
       filter = filter.and(record -> record.key() != null && wanted.matches(text(record.key())));

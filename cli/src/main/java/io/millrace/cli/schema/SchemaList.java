@@ -1,5 +1,7 @@
 package io.millrace.cli.schema;
 
+import io.millrace.cli.client.ClientCommand.Output;
+import io.millrace.cli.client.ClientCommand.Rows;
 import io.millrace.cli.client.Glob;
 import io.millrace.schema.Registry;
 import java.io.IOException;
@@ -18,6 +20,9 @@ final class SchemaList extends RegistryCommand {
   @Parameters(arity = "0..1", paramLabel = "PATTERN", description = "Subjects, with * and ?.")
   private String pattern = "*";
 
+  @Option(names = "--ignore-case", description = "Matches the pattern in any case.")
+  private boolean ignoresCase;
+
   @Option(names = "--versions", description = "Lists all versions, and the soft-deleted ones too.")
   private boolean listsVersions;
 
@@ -26,7 +31,7 @@ final class SchemaList extends RegistryCommand {
 
   @Override
   int run(Registry registry, PrintWriter out) throws IOException {
-    Glob glob = new Glob(options.inContext(pattern));
+    Glob glob = new Glob(options.inContext(pattern), ignoresCase);
     Rows rows = new Rows("subject", "version", "id", "type", "state");
     registry.forEachSchema(
         listsVersions ? "deleted=true" : "latestOnly=true",

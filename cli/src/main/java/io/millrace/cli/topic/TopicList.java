@@ -1,16 +1,22 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.client.ClientCommand;
+import io.millrace.cli.client.ClientCommand.Output;
+import io.millrace.cli.client.ClientCommand.Rows;
 import io.millrace.cli.client.Glob;
 import io.millrace.client.Client;
 import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.cluster.TopicView;
+import io.millrace.ops.cluster.ClusterActivity;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.protocol.TopicPartition;
 import java.io.PrintWriter;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,10 +37,16 @@ public final class TopicList extends ClientCommand {
       description = "Only topics that match; * is a wildcard.")
   private String pattern = "*";
 
+  @Option(names = "--ignore-case", description = "Matches the pattern in any case.")
+  private boolean ignoresCase;
+
   @Option(names = "--internal", description = "Includes internal topics.")
   private boolean isInternal;
 
-  @Option(names = "--sizes", description = "Adds record counts, and the size of all replicas.")
+  @Option(
+      names = "--sizes",
+      description =
+          "Adds record counts, the size of all replicas, and that of tiered topics in the object store.")
   private boolean hasSizes;
 
   @Option(
@@ -47,7 +59,7 @@ public final class TopicList extends ClientCommand {
 
   @Override
   public int run(Client client, PrintWriter out) {
-    Glob names = new Glob(pattern);
+    Glob names = new Glob(pattern, ignoresCase);
     if (isDeleted) {
       return listDeleted(client, names, out);
     }
@@ -55,25 +67,25 @@ public final class TopicList extends ClientCommand {
         client.admin().topics().list().stream()
             .filter(topic -> (isInternal || !topic.isInternal()) && names.matches(topic.name()))
             .toList();
-    Rows rows =
-        hasSizes
-            ? new Rows("topic", "partitions", "replicas", "records", "bytes")
-            : new Rows("topic", "partitions", "replicas");
+    Map<String, Long> tiered = hasSizes ? storeBytes(client, topics) : Map.of();
+    List<String> columns = new ArrayList<>(List.of("topic", "partitions", "replicas"));
+    if (hasSizes) {
+      columns.addAll(
+          tiered.isEmpty() ? List.of("records", "bytes") : List.of("records", "bytes", "store"));
+    }
+    Rows rows = new Rows(columns.toArray(String[]::new));
     Map<TopicPartition, Long> sizes = hasSizes ? client.admin().topics().sizes() : Map.of();
     Map<TopicPartition, Long> records = hasSizes ? Partitions.records(client, topics) : Map.of();
     for (TopicView topic : topics) {
-      int partitions = topic.partitions().size();
-      int replicas = topic.partition(0).replicas().size();
-      if (hasSizes) {
-        rows.add(
-            topic.name(),
-            partitions,
-            replicas,
-            Partitions.sum(topic, records),
-            Partitions.bytes(topic, sizes));
-      } else {
-        rows.add(topic.name(), partitions, replicas);
-      }
+      Object[] cells = {
+        topic.name(),
+        topic.partitions().size(),
+        topic.partition(0).replicas().size(),
+        Partitions.sum(topic, records),
+        Partitions.bytes(topic, sizes),
+        tiered.getOrDefault(topic.name(), 0L)
+      };
+      rows.add(Arrays.copyOf(cells, columns.size()));
     }
     rows.print(out, output);
     if (hasSizes && topics.stream().anyMatch(topic -> Partitions.bytes(topic, sizes) < 0)) {
@@ -85,6 +97,15 @@ public final class TopicList extends ClientCommand {
       say("the records of " + offline + " partitions without a leader are not counted");
     }
     return OK;
+  }
+
+  /// Returns the sizes in the object store of those topics that are tiered.
+  private static Map<String, Long> storeBytes(Client client, List<TopicView> topics) {
+    ClusterActivity activity = ClusterActivity.of(client);
+    return topics.stream()
+        .map(TopicView::name)
+        .filter(name -> activity.storeBytes(name) > 0)
+        .collect(Collectors.toMap(name -> name, activity::storeBytes));
   }
 
   private int listDeleted(Client client, Glob names, PrintWriter out) {

@@ -51,6 +51,27 @@ final class RecordCommandsTest {
   }
 
   @Test
+  void recordsAreSelectedByTextAndFieldsAndShownInFormats() {
+    typed("produce fields -i jsonl")
+        .input(
+            """
+            {"key":{"base64":"AAAAKg=="},"value":{"total":120,"city":"Oslo"}}
+            {"key":{"base64":"AAAAKw=="},"value":{"total":80,"city":"Oslo"}}
+            {"key":"odd","value":{"total":300,"city":"Lyon"}}
+            """)
+        .good();
+    String keys = "consume fields --key-as integer -o %k,";
+    assertThat(typed(keys).good()).isEqualTo("42,43,odd,");
+    assertThat(typed(keys + " --contains OSLO --where", "value.total > 100").good())
+        .isEqualTo("42,");
+    assertThat(typed(keys + " --key 43").good()).isEqualTo("43,");
+    assertThat(typed("find fields --key-as hex --key 0000002B -o %k").good()).isEqualTo("0000002b");
+    typed("topic create of-lyon").good();
+    assertThat(typed("copy fields of-lyon --contains lyon").good()).isEqualTo("copied 1 records\n");
+    assertThat(typed("topic list *LYON --ignore-case").good()).contains("of-lyon");
+  }
+
+  @Test
   void aKeyThatBeginsWithAtIsNoFile() throws IOException {
     String key = "@" + Files.writeString(folder.resolve("key"), "secret");
     typed("produce at -k", key).input("v").good();

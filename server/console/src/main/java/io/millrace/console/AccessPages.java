@@ -44,8 +44,13 @@ final class AccessPages {
                 caller.hasAuthorizer() && caller.superUser().isEmpty() && caller.acls() == 0));
   }
 
-  static void acls(Client client, Lines lines) throws IOException {
+  /// Sends all ACLs, or those that apply to the parameter `topic` or `group`.
+  static void acls(Client client, Parameters given, Lines lines) throws IOException {
     for (AccessRule rule : client.admin().accessRules().list()) {
+      if (!appliesTo(rule, AccessRule.Resource.TOPIC, given.text("topic", ""))
+          || !appliesTo(rule, AccessRule.Resource.GROUP, given.text("group", ""))) {
+        continue;
+      }
       lines.add(
           new JsonLine()
               .put("user", rule.principal())
@@ -54,6 +59,15 @@ final class AccessPages {
               .put("resource", AclSyntax.describe(rule))
               .put("host", rule.host()));
     }
+  }
+
+  /// @param name empty for any resource
+  private static boolean appliesTo(AccessRule rule, AccessRule.Resource type, String name) {
+    return name.isEmpty()
+        || (rule.resource() == type
+            && (rule.isPrefix()
+                ? name.startsWith(rule.name())
+                : rule.name().equals(name) || rule.name().equals("*")));
   }
 
   /// Reports whether an operation is allowed, and which ACL decides.

@@ -25,7 +25,7 @@ public final class Console implements Pages {
 
   /// The data that may take as long as its visitor waits.
   private static final List<String> LONG_LIVED =
-      List.of("records", "page", "newest", "copy", "redrive", "dead-letters");
+      List.of("records", "page", "page-at", "newest", "copy", "redrive", "dead-letters");
 
   private final Authenticator users;
   private final UserClients clients;

@@ -31,9 +31,19 @@ final class Data {
   private static final Map<String, Handler> CHANGES = new LinkedHashMap<>();
 
   static {
-    READS.put("overview", at -> new Overview(at.cluster(), at.lines).write());
+    READS.put("overview", at -> new Overview(at.cluster(), at.lines).write(at.given));
+    READS.put("attention", at -> new Attention(at.cluster(), at.lines).write());
+    READS.put("names", at -> Names.write(at.cluster(), at.registry(), at.given, at.lines));
     READS.put("chart", at -> Charts.write(at.cluster(), at.given, at.lines));
     READS.put("topics", at -> TopicPages.list(at.cluster(), at.lines));
+    READS.put("topic", at -> TopicLinks.summary(at.cluster(), at.given.text("topic"), at.lines));
+    READS.put(
+        "consumers", at -> TopicLinks.consumers(at.cluster(), at.given.text("topic"), at.lines));
+    READS.put(
+        "producers", at -> TopicLinks.producers(at.cluster(), at.given.text("topic"), at.lines));
+    READS.put(
+        "topic-subjects",
+        at -> TopicLinks.subjects(at.registry(), at.given.text("topic"), at.lines));
     READS.put(
         "deletion",
         at ->
@@ -50,6 +60,7 @@ final class Data {
         at ->
             TopicPages.settings(at.cluster(), SettingsOf.TOPIC, at.given.text("topic"), at.lines));
     READS.put("records", at -> RecordPages.read(at.lease.reader(), at.given, at.lines));
+    READS.put("page-at", at -> new RecordSearch(at.lease, at.given).pageAt(at.lines));
     READS.put("newest", at -> RecordPages.newest(at.lease, at.given, at.lines));
     READS.put(
         "node-settings",
@@ -63,10 +74,13 @@ final class Data {
     READS.put("users", at -> AccessPages.users(at.cluster(), at.lines));
     READS.put("memberships", at -> AccessPages.memberships(at.cluster(), at.lines));
     READS.put("whoami", at -> AccessPages.caller(at.cluster(), at.lines));
-    READS.put("rules", at -> AccessPages.acls(at.cluster(), at.lines));
+    READS.put("rules", at -> AccessPages.acls(at.cluster(), at.given, at.lines));
     READS.put("allowed", at -> AccessPages.decide(at.cluster(), at.given, at.lines));
     READS.put("quotas", at -> QuotaPages.list(at.cluster(), at.lines));
     READS.put("groups", at -> GroupPages.list(at.cluster(), at.lines));
+    READS.put(
+        "group-state", at -> GroupPages.summary(at.cluster(), at.given.text("group"), at.lines));
+    READS.put("seek-preview", at -> OffsetResets.preview(at.cluster(), at.given, at.lines));
     READS.put("members", at -> GroupPages.members(at.cluster(), at.given.text("group"), at.lines));
     READS.put("history", at -> GroupPages.history(at.cluster(), at.given.text("group"), at.lines));
     READS.put("group", at -> GroupPages.describe(at.cluster(), at.given.text("group"), at.lines));
@@ -78,13 +92,14 @@ final class Data {
     READS.put(
         "dead-letters",
         at -> QueuePages.redrive(at.lease.reader(), at.given.text("group"), true, at.lines));
+    READS.put("schema-uses", at -> SchemaPages.uses(at.registry(), at.given.text("id"), at.lines));
     READS.put("subjects", at -> SchemaPages.list(at.registry(), at.lines));
     READS.put(
         "subject", at -> SchemaPages.versions(at.registry(), at.given.text("subject"), at.lines));
 
     // This one changes nothing, but its cursor is too long for a URL.
     CHANGES.put("page", at -> new RecordSearch(at.lease, at.given).page(at.body, at.lines));
-    CHANGES.put("create-topic", at -> TopicPages.create(at.cluster(), at.given));
+    CHANGES.put("create-topic", at -> TopicPages.create(at.cluster(), at.given, at.body));
     CHANGES.put("delete-topic", at -> at.cluster().admin().topics().delete(at.given.text("topic")));
     CHANGES.put("undelete-topic", at -> TopicPages.undelete(at.cluster(), at.given));
     CHANGES.put(
@@ -129,7 +144,7 @@ final class Data {
         "delete-rule",
         at -> at.cluster().admin().accessRules().remove(AccessPages.named(at.given)));
     CHANGES.put("set-quota", at -> QuotaPages.set(at.cluster(), at.body));
-    CHANGES.put("seek", at -> GroupPages.seek(at.cluster(), at.given, at.lines));
+    CHANGES.put("seek", at -> OffsetResets.seek(at.cluster(), at.given, at.body, at.lines));
     CHANGES.put(
         "redrive", at -> QueuePages.redrive(at.cluster(), at.given.text("group"), false, at.lines));
     CHANGES.put(

@@ -3,36 +3,55 @@ package io.millrace.console;
 import io.millrace.client.Client;
 import io.millrace.client.admin.GroupDescription;
 import io.millrace.client.admin.GroupHistory;
-import io.millrace.client.admin.GroupSummary;
 import io.millrace.coordinator.lag.PartitionLag;
-import io.millrace.ops.lag.GroupLags;
+import io.millrace.ops.cluster.ClusterActivity;
+import io.millrace.ops.lag.GroupCensus;
 import io.millrace.ops.lag.LagReport;
 import io.millrace.ops.lag.LagSample;
-import io.millrace.ops.offset.GroupPosition;
-import io.millrace.ops.offset.Partitions;
-import io.millrace.ops.offset.Position;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.DescribeActivityResponse.GroupActivity;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Consumer groups and their lag.
 final class GroupPages {
+  /// The list names this many topics of a group.
+  private static final int MAX_NAMED_TOPICS = 3;
+
   private GroupPages() {}
 
   static void list(Client client, Lines lines) throws IOException {
-    GroupLags lags = new GroupLags(client);
-    for (GroupSummary group : client.admin().groups().list()) {
+    write(GroupCensus.of(client), ClusterActivity.of(client), lines);
+  }
+
+  static void write(List<GroupCensus.Row> groups, ClusterActivity activity, Lines lines)
+      throws IOException {
+    for (GroupCensus.Row row : groups) {
+      GroupActivity recent = activity.groups().get(row.group().id());
+      GroupCensus.TopicLag lag = row.total();
       lines.add(
           new JsonLine()
-              .put("group", group.id())
-              .put("type", group.type())
-              .put("state", group.state())
-              .put("behind", lags.total(group).records()));
+              .put("group", row.group().id())
+              .put("type", row.group().type())
+              .put("state", row.group().state())
+              .put("members", row.members())
+              .put(
+                  "topics",
+                  row.topics().keySet().stream()
+                      .limit(MAX_NAMED_TOPICS)
+                      .map(JsonLine::quoted)
+                      .toList())
+              .put("topicCount", row.topics().size())
+              .raw("recordsOut", Rates.json(activity, recent == null ? -1 : recent.recordsOut()))
+              .put("isGrowing", recent != null && recent.isGrowing())
+              .put("seconds", lag.seconds())
+              .put("behind", lag.records()));
     }
   }
 
@@ -61,8 +80,36 @@ final class GroupPages {
               .put("member", member.id())
               .put("client", member.clientId())
               .put("host", member.host())
-              .put("partitions", member.partitions().size()));
+              .put("partitions", member.partitions().size())
+              .put("assigned", assigned(member)));
     }
+  }
+
+  private static List<String> assigned(GroupDescription.Member member) {
+    Map<String, List<String>> byTopic = new TreeMap<>();
+    for (TopicPartition each : member.partitions()) {
+      byTopic
+          .computeIfAbsent(each.topic(), _ -> new ArrayList<>())
+          .add(Integer.toString(each.partition()));
+    }
+    return byTopic.entrySet().stream()
+        .map(
+            each ->
+                new JsonLine()
+                    .put("topic", each.getKey())
+                    .put("partitions", each.getValue())
+                    .toString())
+        .toList();
+  }
+
+  /// Sends the type and the state of a group.
+  static void summary(Client client, String id, Lines lines) throws IOException {
+    GroupDescription group = client.admin().groups().describe(id);
+    lines.add(
+        new JsonLine()
+            .put("type", group.type())
+            .put("state", group.state())
+            .put("members", group.members().size()));
   }
 
   /// Reports why a group has rebalanced, and which members dropped out.
@@ -83,7 +130,9 @@ final class GroupPages {
   /// Reports why a group lags, and the remedy.
   static void explain(Client client, String id, Lines lines)
       throws IOException, InterruptedException {
-    LagReport report = LagReport.of(client, id);
+    Masks masks = new Masks(client);
+    LagReport report =
+        LagReport.of(client, id, LagSample.of(client, id), topic -> !masks.hidesKeys(topic));
     String unknown =
         report.now().leaderless().stream()
             .map(partition -> "; " + partition + " has no leader, so its lag is unknown")
@@ -93,24 +142,5 @@ final class GroupPages {
             .put("behind", report.now().records())
             .put("what", report.verdict().what() + unknown)
             .put("cure", report.verdict().cure()));
-  }
-
-  /// Resets the offsets of a group, in all its partitions or in those of one topic.
-  static void seek(Client client, Parameters given, Lines lines) throws IOException {
-    String id = given.text("group");
-    GroupPosition group = GroupPosition.of(client.admin(), id);
-    Set<TopicPartition> partitions = new TreeSet<>(group.offsets().keySet());
-    String topic = given.text("topic", "");
-    if (!topic.isEmpty()) {
-      partitions.clear();
-      partitions.addAll(Partitions.of(client.describe(topic)));
-    }
-    if (partitions.isEmpty()) {
-      throw new IllegalArgumentException("the group has no offsets yet; name a topic");
-    }
-    Map<TopicPartition, Long> wanted =
-        Position.ofWeb(given.text("to")).in(client, client.admin().offsets(), partitions);
-    group.seek(wanted);
-    lines.add(new JsonLine().put("partitions", wanted.size()));
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.console;
 
 import io.millrace.http.Target;
+import io.millrace.ops.record.ByteFormat;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -24,6 +25,11 @@ record Parameters(Map<String, String> given) {
   String text(String name, String otherwise) {
     String value = given.getOrDefault(name, "");
     return value.isEmpty() ? otherwise : value;
+  }
+
+  /// Throws `IllegalArgumentException` if it names no format.
+  ByteFormat format(String name) {
+    return ByteFormat.named(text(name, ByteFormat.auto.name()));
   }
 
   /// Throws `IllegalArgumentException` if it is no whole number.

@@ -2,6 +2,7 @@ package io.millrace.console;
 
 import io.millrace.client.Client;
 import io.millrace.ops.lag.LagSample;
+import io.millrace.ops.lag.QueueLag;
 import io.millrace.ops.lag.QueueReport;
 import io.millrace.ops.queue.DeadLetterTopic;
 import io.millrace.ops.queue.Redrive;
@@ -20,7 +21,10 @@ final class QueuePages {
     if (!client.admin().queues().exists(id)) {
       return;
     }
-    QueueReport report = QueueReport.of(client, id, LagSample.led(client));
+    QueueLag lag = QueueLag.of(client, id, LagSample.led(client));
+    QueueReport report =
+        new QueueReport(
+            client.admin().groups().describe(id), lag.withoutKeys(new Masks(client)::hidesKeys));
     lines.add(new JsonLine().put("total", report.lag().records()));
     for (JsonLine partition : report.json()) {
       lines.add(partition);
@@ -49,7 +53,7 @@ final class QueuePages {
               .put("result", result.label())
               .put("letters", tally.count(result))
               .put("first", tally.example(result))
-              .put("meaning", result.meaning()));
+              .put("meaning", result.meaning(isDryRun)));
     }
   }
 }

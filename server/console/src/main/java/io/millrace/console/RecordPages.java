@@ -10,6 +10,7 @@ import io.millrace.client.record.StoredRecord;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.ops.offset.Position;
 import io.millrace.ops.record.CopiedRecords;
+import io.millrace.ops.record.DecodedRecord;
 import io.millrace.ops.record.JsonRecords;
 import io.millrace.ops.record.NewestRecord;
 import io.millrace.ops.record.RecordFilter;
@@ -55,6 +56,7 @@ final class RecordPages {
     Map<TopicPartition, Long> ends = follows ? Map.of() : offsets.end(partitions);
     RecordFilter wanted = new RecordFilter(given.text("find", ""), "");
     RecordPrinter printer = new RecordPrinter(lines.out(), "jsonl", false);
+    Masks masks = new Masks(client);
     long seen = 0;
     long found = 0;
     long bytes = 0;
@@ -70,6 +72,7 @@ final class RecordPages {
         }
         if (record != null) {
           seen++;
+          record = undecoded(record, masks);
           if (wanted.containsText(record)) {
             found++;
             bytes += length(record.key()) + length(record.value());
@@ -87,6 +90,12 @@ final class RecordPages {
         new JsonLine().put("seen", seen).put("isCut", found == MAX_RECORDS || bytes >= MAX_BYTES));
   }
 
+  /// Masks a record without decoding it, which hides all of a key or value that has a schema.
+  private static StoredRecord<byte[], byte[]> undecoded(
+      StoredRecord<byte[], byte[]> record, Masks masks) {
+    return masks.of(record).apply(new DecodedRecord(record, null, null)).stored();
+  }
+
   private static int length(byte @Nullable [] bytes) {
     return bytes == null ? 0 : bytes.length;
   }
@@ -94,15 +103,23 @@ final class RecordPages {
   /// Sends the newest record of a key, if there is one.
   static void newest(UserClients.Lease lease, Parameters given, Lines lines) throws IOException {
     Client client = lease.reader();
+    String topic = client.describe(given.text("topic")).name();
+    Masks masks = new Masks(lease.client());
+    if (masks.hidesKeys(topic)) {
+      throw new IllegalArgumentException(
+          "the keys of '" + topic + "' are masked for you, so they cannot be looked up");
+    }
     Optional<StoredRecord<byte[], byte[]>> found =
         NewestRecord.find(
             client,
-            Partitions.of(client.describe(given.text("topic"))),
+            Partitions.of(client.describe(topic)),
             given.text("key"),
+            given.format("keys"),
             NewestRecord.Keys.of(lease.schemas()),
             _ -> lease.checkUser());
-    if (found.isPresent()) {
-      new RecordPrinter(lines.out(), "jsonl", false).print(found.get());
+    // A dead letter may have a masked key in a topic that has no mask.
+    if (found.isPresent() && !masks.of(found.get()).covers("key")) {
+      new RecordPrinter(lines.out(), "jsonl", false).print(undecoded(found.get(), masks));
     }
   }
 
@@ -115,6 +132,8 @@ final class RecordPages {
       throw new IllegalArgumentException("copying '" + source + "' onto itself would double it");
     }
     client.describe(target); // fails at once if the topic does not exist
+    Masks masks = new Masks(client);
+    refuseCopy(masks.of(source), source);
     Offsets offsets = client.offsets();
     List<TopicPartition> partitions = Partitions.of(client.describe(source));
     Map<TopicPartition, Long> from =
@@ -130,8 +149,22 @@ final class RecordPages {
               warning -> answer.put("warning", warning));
       long copied =
           new CopiedRecords(client, target, false, retention)
-              .copy(records, record -> wanted.containsText(record), Long.MAX_VALUE);
+              .copy(
+                  records,
+                  record -> {
+                    refuseCopy(masks.of(record), record.place());
+                    return wanted.containsText(record);
+                  },
+                  Long.MAX_VALUE);
       lines.add(answer.put("records", copied));
+    }
+  }
+
+  /// The copy would show what the mask hides.
+  private static void refuseCopy(Mask mask, String what) {
+    if (!mask.isEmpty()) {
+      throw new IllegalArgumentException(
+          "'" + what + "' has fields that are masked for you, so the console does not copy it");
     }
   }
 

@@ -11,20 +11,13 @@ import io.millrace.ops.record.Cursor;
 import io.millrace.ops.record.DecodedRecord;
 import io.millrace.ops.record.NewestFirst;
 import io.millrace.ops.record.RecordFilter;
-import io.millrace.ops.record.SchemaCoding;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.rest.UserClients;
-import io.millrace.schema.Decoded;
 import io.millrace.schema.text.JsonLine;
-import io.millrace.schema.text.Printable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// The records of a topic that a visitor has selected: by partition, range, text and fields.
 final class RecordSearch {
@@ -40,6 +33,7 @@ final class RecordSearch {
   private final TopicView topic;
   private final List<TopicPartition> partitions;
   private final RecordFilter filter;
+  private final RecordViews views;
 
   /// Receives the selected records.
   interface Receiver {
@@ -52,6 +46,7 @@ final class RecordSearch {
     this.client = lease.reader();
     this.filter = new RecordFilter(given.text("find", ""), given.text("where", ""));
     this.topic = client.describe(given.text("topic"));
+    this.views = new RecordViews(lease.schemas(), new Masks(lease.client()), given);
     int index = given.number("partition", -1);
     this.partitions =
         index < 0 ? Partitions.withLeader(List.of(topic)) : List.of(topic.named(index));
@@ -85,8 +80,7 @@ final class RecordSearch {
             new NewestFirst.Search() {
               @Override
               public boolean matches(StoredRecord<byte[], byte[]> record) throws IOException {
-                return filter.isEmpty()
-                    || filter.test(SchemaCoding.decode(lease.schemas(), record));
+                return filter.isEmpty() || filter.test(views.of(record).shown());
               }
 
               @Override
@@ -103,7 +97,7 @@ final class RecordSearch {
         break;
       }
       bytes += NewestFirst.size(record);
-      lines.add(show(SchemaCoding.decode(lease.schemas(), record)));
+      lines.add(RecordLines.of(views.of(record)));
     }
     int offline =
         given.number("partition", -1) < 0 ? topic.partitions().size() - partitions.size() : 0;
@@ -115,6 +109,32 @@ final class RecordSearch {
     if (given.text("follow", "no").equals("yes")) {
       follow(ends, lines);
     }
+  }
+
+  /// Sends one page of a partition from the offset `at` on, oldest first. It ignores the filter.
+  void pageAt(Lines lines) throws IOException {
+    TopicPartition partition = topic.named(given.number("partition", 0));
+    Map<TopicPartition, Long> from =
+        Position.ofWeb(given.text("at")).in(client, client.offsets(), List.of(partition));
+    Map<TopicPartition, Long> ends = client.offsets().end(List.of(partition));
+    long bytes = 0;
+    int count = 0;
+    try (RecordStream records = client.stream(from, ends)) {
+      while (count < PAGE_SIZE && bytes < MAX_PAGE_BYTES && !records.isAtEnd()) {
+        StoredRecord<byte[], byte[]> record = records.next(client.in(Duration.ofSeconds(1)));
+        if (record == null) {
+          // Only a write shows that the browser has left.
+          lease.checkUser();
+          lines.add(new JsonLine().put("isWaiting", true));
+          lines.flush();
+        } else {
+          count++;
+          bytes += NewestFirst.size(record);
+          lines.add(RecordLines.of(views.of(record)));
+        }
+      }
+    }
+    lines.add(new JsonLine().put("end", ends.getOrDefault(partition, 0L)));
   }
 
   private void follow(Map<TopicPartition, Long> from, Lines lines) throws IOException {
@@ -132,10 +152,10 @@ final class RecordSearch {
         for (StoredRecord<byte[], byte[]> record = records.next(end);
             record != null;
             record = end.hasPassed(System.nanoTime()) ? null : records.next(end)) {
-          DecodedRecord decoded = SchemaCoding.decode(lease.schemas(), record);
-          if (filter.isEmpty() || filter.test(decoded)) {
+          RecordViews.View view = views.of(record);
+          if (filter.isEmpty() || filter.test(view.shown())) {
             count++;
-            lines.add(show(decoded).put("isNew", true));
+            lines.add(RecordLines.of(view).put("isNew", true));
           }
         }
       }
@@ -154,55 +174,11 @@ final class RecordSearch {
         lease.checkUser();
         lease.releaseRecords();
         StoredRecord<byte[], byte[]> record = records.next(client.in(Duration.ofSeconds(1)));
-        DecodedRecord decoded =
-            record == null ? null : SchemaCoding.decode(lease.schemas(), record);
+        DecodedRecord decoded = record == null ? null : views.of(record).shown();
         if (decoded != null && (filter.isEmpty() || filter.test(decoded))) {
           receiver.accept(decoded);
         }
       }
     }
-  }
-
-  /// Keys and values go as text, because the browser's JSON parser would round large numbers.
-  private static JsonLine show(DecodedRecord decoded) {
-    StoredRecord<byte[], byte[]> record = decoded.stored();
-    List<String> headers =
-        record.headers().stream()
-            .map(
-                header ->
-                    "[" + JsonLine.quoted(header.name()) + "," + part(header.value(), null) + "]")
-            .toList();
-    return new JsonLine()
-        .put("partition", record.partition())
-        .put("offset", record.offset())
-        .put("timeMs", record.timeMs())
-        .raw("key", part(record.key(), decoded.key()))
-        .raw("value", part(record.value(), decoded.value()))
-        .put("headers", headers);
-  }
-
-  private static String part(byte @Nullable [] bytes, @Nullable Decoded decoded) {
-    if (bytes == null) {
-      return "null";
-    }
-    JsonLine part = new JsonLine().put("bytes", bytes.length);
-    if (decoded != null) {
-      return part.put("text", decoded.json())
-          .raw("schema", decoded.schemaId().json())
-          .put("message", decoded.message())
-          .toString();
-    }
-    // Text with control characters would not survive an edit.
-    Optional<String> text =
-        Printable.utf8(ByteBuffer.wrap(bytes))
-            .filter(
-                each ->
-                    each.chars()
-                        .noneMatch(
-                            unit -> unit < ' ' && unit != '\n' && unit != '\t' && unit != '\r'));
-    return (text.isPresent()
-            ? part.put("text", text.get())
-            : part.put("base64", Base64.getEncoder().encodeToString(bytes)))
-        .toString();
   }
 }

@@ -10,6 +10,7 @@ import io.millrace.schema.model.Reference;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Subjects and their versions.
 final class SchemaPages {
@@ -19,15 +20,45 @@ final class SchemaPages {
   private SchemaPages() {}
 
   static void list(Registry registry, Lines lines) throws IOException {
+    list(registry, "", _ -> true, lines);
+  }
+
+  /// @param query further parameters for the registry
+  static void list(Registry registry, String query, Predicate<String> subjects, Lines lines)
+      throws IOException {
     registry.forEachSchema(
-        "latestOnly=true",
-        each ->
+        "latestOnly=true" + query,
+        each -> {
+          if (subjects.test(each.path("subject").asText())) {
             lines.add(
                 new JsonLine()
                     .put("subject", each.path("subject").asText())
                     .put("version", each.path("version").asInt())
                     .put("id", each.path("id").asInt())
-                    .put("type", each.path("schemaType").asText("AVRO"))));
+                    .put("type", each.path("schemaType").asText("AVRO")));
+          }
+        });
+  }
+
+  /// Sends the subjects and versions that have a schema.
+  ///
+  /// @param id a number or a GUID, as records name it
+  static void uses(Registry registry, String id, Lines lines) throws IOException {
+    String number =
+        id.matches("\\d+")
+            ? id
+            : registry
+                .call("GET", "/schemas/guids/" + Registry.encoded(id) + "/ids", null)
+                .path(0)
+                .path("id")
+                .asText("0");
+    for (JsonNode use :
+        registry.call("GET", "/schemas/ids/" + number + "/versions?deleted=true", null)) {
+      lines.add(
+          new JsonLine()
+              .put("subject", use.path("subject").asText())
+              .put("version", use.path("version").asInt()));
+    }
   }
 
   /// Sends the level and then the versions, newest first. Sends nothing if there is no such

@@ -9,17 +9,21 @@ import io.millrace.client.admin.Setting;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
+import io.millrace.ops.cluster.ClusterActivity;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.ops.offset.Position;
 import io.millrace.ops.text.SettingUnits;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.DescribeActivityResponse.TopicActivity;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.schema.model.Json;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Topics, their partitions and their settings.
 final class TopicPages {
@@ -27,10 +31,17 @@ final class TopicPages {
   private TopicPages() {}
 
   static void list(Client client, Lines lines) throws IOException {
-    List<TopicView> topics = client.admin().topics().list();
+    summarize(client, client.admin().topics().list(), ClusterActivity.of(client), lines);
+  }
+
+  /// Sends a line for each topic, with its size and its rates.
+  static void summarize(
+      Client client, List<TopicView> topics, ClusterActivity activity, Lines lines)
+      throws IOException {
     Map<TopicPartition, Long> sizes = client.admin().topics().sizes();
     Map<TopicPartition, Long> records = Partitions.records(client, topics);
     for (TopicView topic : topics) {
+      TopicActivity rates = activity.topic(topic.name());
       lines.add(
           new JsonLine()
               .put("topic", topic.name())
@@ -39,7 +50,11 @@ final class TopicPages {
               .put("replicas", topic.partition(0).replicas().size())
               .put("records", Partitions.sum(topic, records))
               .put("offline", topic.partitions().stream().filter(each -> each.leader() < 0).count())
-              .put("bytes", Partitions.bytes(topic, sizes)));
+              .put("bytes", Partitions.bytes(topic, sizes))
+              .put("storeBytes", activity.storeBytes(topic.name()))
+              .raw("recordsIn", Rates.json(activity, rates.recordsIn()))
+              .raw("bytesIn", Rates.json(activity, rates.bytesIn()))
+              .raw("bytesOut", Rates.json(activity, rates.bytesOut())));
     }
   }
 
@@ -75,6 +90,7 @@ final class TopicPages {
     Map<TopicPartition, Long> sizes = client.admin().topics().sizes();
     Map<TopicPartition, Long> starts = client.admin().offsets().start(led);
     Map<TopicPartition, Long> ends = client.admin().offsets().end(led);
+    List<Long> stored = ClusterActivity.of(client, name).topic(name).storeBytes();
     for (TopicPartition each : Partitions.of(topic)) {
       TopicView.Partition partition = topic.partition(each.partition());
       lines.add(
@@ -85,7 +101,10 @@ final class TopicPages {
               .put("inSync", partition.inSync().toString())
               .put("start", starts.getOrDefault(each, UNKNOWN))
               .put("end", ends.getOrDefault(each, UNKNOWN))
-              .put("bytes", sizes.getOrDefault(each, UNKNOWN)));
+              .put("bytes", sizes.getOrDefault(each, UNKNOWN))
+              .put(
+                  "storeBytes",
+                  each.partition() < stored.size() ? stored.get(each.partition()) : 0));
     }
   }
 
@@ -102,14 +121,28 @@ final class TopicPages {
     }
   }
 
-  static void create(Client client, Parameters given) {
+  /// @param body settings, as `name=value` on each line
+  static void create(Client client, Parameters given, String body) {
+    Map<String, String> settings = new TreeMap<>();
+    for (String line : body.lines().filter(each -> !each.isBlank()).toList()) {
+      String[] parts = line.split("=", 2);
+      String name = parts[0].strip();
+      if (parts.length < 2 || name.isEmpty()) {
+        throw new IllegalArgumentException(
+            "'" + Json.excerpt(line) + "' is not a setting such as retention.ms=7d");
+      } else if (settings.put(name, SettingUnits.plain(name, parts[1].strip())) != null) {
+        throw new IllegalArgumentException(name + " is given twice");
+      }
+    }
     client
         .admin()
         .topics()
         .create(
-            NewTopic.of(given.text("topic"))
-                .withPartitions(given.number("partitions", -1))
-                .withReplicas(given.number("replicas", -1)));
+            new NewTopic(
+                given.text("topic"),
+                given.number("partitions", -1),
+                given.number("replicas", -1),
+                settings));
   }
 
   /// Deletes the records before a position.

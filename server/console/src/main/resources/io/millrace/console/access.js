@@ -1,53 +1,48 @@
 // Users and ACLs.
+import { aclList, loadAcls } from './acls.js';
 import { all, change } from './api.js';
-import { attempt, badge, button, element, field, form, main, say, showCommand, table } from './dom.js';
+import { flag, operand, showCommand } from './command.js';
+import { attempt, button, element, field, form, main, say, title } from './dom.js';
+import { list } from './list.js';
 
 export async function showAccess() {
   showCommand('acl', 'list');
-  const users = table('Users', [
-    ['User', (line) => line.user],
+  const users = list('Users', [
+    ['User', (line) => line.user, 'name', (line) => line.user],
     ['Mechanisms', (line) => line.logins],
     ['', (line) => element('button', {
       type: 'button',
       'aria-label': `Delete user ${line.user}`,
       onclick: () => attempt(async () => {
         if (confirm(`Delete user ${line.user}?`)) {
-          showCommand('user', 'delete', line.user);
+          showCommand('user', 'delete', operand(line.user));
           await change('delete-user', { user: line.user });
           await load();
         }
       }),
     }, 'Delete')],
-  ]);
-  const memberships = table('Groups of users', [
-    ['User', (line) => line.user],
-    ['Group', (line) => line.group],
+  ], { id: 'users', text: (line) => line.user, sort: 'User', empty: 'The cluster stores no passwords.' });
+  const memberships = list('Groups of users', [
+    ['Group', (line) => line.group, 'name', (line) => `${line.group} ${line.user}`],
+    ['User', (line) => line.user, '', (line) => line.user],
     ['', (line) => button('Remove', () => changeGroup('leave', line), { 'aria-label': `Remove ${line.user} from ${line.group}` })],
-  ]);
+  ], { id: 'groups', text: (line) => `${line.group} ${line.user}`, sort: 'Group', empty: 'The cluster stores no groups of users.' });
   const changeGroup = async (action, line) => {
-    showCommand('user', action, line.user, line.group);
+    showCommand('user', action, operand(line.user), operand(line.group));
     await change(action, line);
     await load();
   };
   const [memberLabel, member] = field('Member', { required: true, autocomplete: 'off' });
   const [groupLabel, group] = field('Group', { required: true, autocomplete: 'off' });
   const [claimedLabel, claimed] = field('Groups of its token, for Check', { placeholder: 'ops, staff', autocomplete: 'off' });
-  const rules = table('ACLs', [
-    ['Principal', (line) => line.user],
-    ['Permission', (line) => (line.isAllowed ? badge('allow', 'good') : badge('deny', 'alarm'))],
-    ['Operation', (line) => line.operation],
-    ['Resource', (line) => line.resource],
-    ['Host', (line) => (line.host === '*' ? 'any' : line.host)],
-    ['', (line) => element('button', {
-      type: 'button',
-      'aria-label': `Delete the ACL that says ${line.user} ${line.isAllowed ? 'may' : 'may not'} ${line.operation} ${line.resource}`,
-      onclick: () => attempt(async () => {
-        showCommand('acl', 'delete', line.user, line.operation, line.resource, ...(line.isAllowed ? [] : ['--deny']));
-        await change('delete-rule', line);
-        await load();
-      }),
-    }, 'Delete')],
-  ]);
+  const deleteRule = async (line) => {
+    showCommand('acl', 'delete', operand(line.user), operand(line.operation), operand(line.resource),
+      ...flag('--host', line.host === '*' ? '' : line.host), ...(line.isAllowed ? [] : ['--deny']));
+    await change('delete-rule', line);
+    await load();
+  };
+  const rules = aclList(['', (line) => button('Delete', () => deleteRule(line),
+    { 'aria-label': `Delete the ACL that says ${line.user} ${line.isAllowed ? 'may' : 'may not'} ${line.operation} ${line.resource}` })]);
   const [userLabel, user] = field('User', { required: true, autocomplete: 'off' });
   const [passwordLabel, password] = field('Password', { type: 'password', required: true, autocomplete: 'new-password' });
   const [whoLabel, who] = field('Principal; * for all', { required: true, placeholder: 'alice or Group:ops', autocomplete: 'off' });
@@ -55,24 +50,23 @@ export async function showAccess() {
   const [whereLabel, where] = field('Resource', { required: true, placeholder: 'topic:orders', autocomplete: 'off' });
   const obstacle = element('p', { class: 'quiet' });
   const load = async () => {
-    users.replace(await all('users'));
-    memberships.replace(await all('memberships'));
+    users.show(await all('users'));
+    memberships.show(await all('memberships'));
     try {
-      const order = (line) => `${line.user} ${line.resource} ${line.operation}`;
-      rules.replace((await all('rules')).sort((a, b) => order(a).localeCompare(order(b))));
+      rules.show(await loadAcls());
     } catch (failure) {
       obstacle.textContent = failure.message; // the broker may have no authorizer
     }
   };
   const addRule = async (isAllowed) => {
-    showCommand('acl', 'add', who.value, what.value, where.value, ...(isAllowed ? [] : ['--deny']));
+    showCommand('acl', 'add', ...[who, what, where].map(({ value }) => operand(value)), ...(isAllowed ? [] : ['--deny']));
     await change('add-rule', { user: who.value, operation: what.value, resource: where.value, isAllowed });
     await load();
     say('The ACL was added.');
   };
-  main.replaceChildren(element('h1', {}, 'Access'), element('h2', {}, 'Users'), users.node,
+  main.replaceChildren(title('Access'), element('h2', {}, 'Users'), users.node,
     form(async () => {
-      showCommand('user', 'add', user.value);
+      showCommand('user', 'add', operand(user.value));
       await change('set-user', { user: user.value }, password.value);
       password.value = '';
       say(`${user.value} can authenticate.`);
@@ -87,7 +81,7 @@ export async function showAccess() {
       type: 'button',
       onclick: () => attempt(async () => {
         const groups = claimed.value.split(',').map((name) => name.trim()).filter(Boolean);
-        showCommand('acl', 'check', who.value, what.value, where.value, ...groups.flatMap((name) => ['--group', name]));
+        showCommand('acl', 'check', ...[who, what, where].map(({ value }) => operand(value)), ...groups.flatMap((name) => flag('--group', name)));
         const found = await all('allowed', { user: who.value, operation: what.value, resource: where.value, groups });
         say(found.map((line) => line.text).join('\n'));
       }),

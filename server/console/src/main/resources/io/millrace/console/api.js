@@ -63,9 +63,9 @@ export async function* lines(path, parameters = {}, body = undefined, signal = v
   }
 }
 
-export async function all(path, parameters) {
+export async function all(path, parameters, signal = visit.signal) {
   const rows = [];
-  for await (const line of lines(path, parameters)) {
+  for await (const line of lines(path, parameters, undefined, signal)) {
     rows.push(line);
   }
   return rows;

@@ -1,7 +1,8 @@
 // Charts of the history that the brokers keep. A chart has a line for each of its `metrics`, or one
 // for each topic, group or partition that has the metric `each`.
 import { all, pageSignal, repeat } from './api.js';
-import { choice, element, size } from './dom.js';
+import { choice, element } from './dom.js';
+import { compact, duration, size } from './format.js';
 
 const BYTES = { title: 'Bytes per second', unit: 'bytes', metrics: { 'bytes-in': 'in', 'bytes-out': 'out' } };
 const RECORDS = { title: 'Records per second', unit: 'count', metrics: { 'records-in': 'in', 'records-out': 'out (estimate)' } };
@@ -19,7 +20,7 @@ export const OF_TOPIC = [
 ];
 
 export const LAG = [
-  { title: 'Lag in seconds', kind: 'group', unit: 'seconds', each: 'lag-seconds' },
+  { title: 'Lag in time', kind: 'group', unit: 'seconds', each: 'lag-seconds' },
   { title: 'Lag in records', kind: 'group', unit: 'count', each: 'lag-records' },
 ];
 
@@ -28,12 +29,20 @@ const DAY = '86400';
 const HEIGHT = 150;
 const MIN_POINTS = 30;
 const TICK_SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 240, 360, 720].map((minutes) => minutes * 60);
-const compact = new Intl.NumberFormat(undefined, { notation: 'compact', maximumSignificantDigits: 3 });
+/** The steps of an axis of times, which are round in the unit of its labels. */
+const TICK_MS = [
+  ...[0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500],
+  ...[1, 2, 5, 10, 15, 30].flatMap((amount) => [amount * 1000, amount * 60_000]),
+  ...[1, 2, 3, 6, 12].map((hours) => hours * 3_600_000),
+  ...[1, 2, 5, 10, 20, 50, 100, 500, 1000, 10_000].map((days) => days * 86_400_000),
+].sort((a, b) => a - b);
+const TICKS = { ms: TICK_MS, seconds: TICK_MS.map((ms) => ms / 1000) };
+/** Each formats a value, and gets the largest one of an axis too. */
 const UNITS = {
-  bytes: size,
+  bytes: (value) => size(value),
   count: (value) => compact.format(value),
-  ms: (value) => `${compact.format(value)} ms`,
-  seconds: (value) => `${compact.format(value)} s`,
+  ms: duration,
+  seconds: (value, largest) => duration(value * 1000, largest && largest * 1000),
 };
 
 /** The range is kept from page to page. */
@@ -46,7 +55,10 @@ function loadLibrary() {
     new Promise((onload, onerror) => {
       document.head.append(element('link', { rel: 'stylesheet', href: 'uplot.css', onload, onerror }));
     }),
-  ]).then(([module]) => module.default);
+  ]).then(([module]) => module.default, () => {
+    library = undefined;
+    throw new Error('The library for charts could not be loaded.');
+  });
   return library;
 }
 
@@ -89,7 +101,13 @@ function options(chart, shown, width) {
     scales: { y: { range: (plot, min, max) => [0, max > 0 ? max * 1.1 : 1] } },
     axes: [
       { ...axis, size: 26, space: 50, incrs: TICK_SECONDS, values: (plot, times) => times.map((time) => clock(time)) },
-      { ...axis, size: 60, space: 22, values: (plot, values) => values.map(format) },
+      {
+        ...axis,
+        ...(TICKS[chart.unit] && { incrs: TICKS[chart.unit] }),
+        size: 60,
+        space: 22,
+        values: (plot, values) => values.map((value) => (value ? format(value, values.at(-1)) : '0')),
+      },
     ],
     series: [
       { label: 'Time', value: legend((time) => clock(time, seconds === DAY ? { weekday: 'short' } : { second: '2-digit' })) },

@@ -1,15 +1,19 @@
 // The entry point: shows the page that the URL fragment names.
 import { showAccess } from './access.js';
+import { route } from './address.js';
 import { cancelRequests, pageSignal } from './api.js';
-import { attempt, element, main, say, showCommand } from './dom.js';
+import { showCommand } from './command.js';
+import { attempt, copyText, element, main, markPage, say, title } from './dom.js';
 import { showGroup } from './group.js';
 import { showGroups } from './groups.js';
-import { showNode } from './node.js';
 import { showMirrors } from './mirrors.js';
+import { showNewTopic } from './new-topic.js';
+import { showNode } from './node.js';
 import { showNodes } from './nodes.js';
 import { showOverview } from './overview.js';
 import { showQuotas } from './quotas.js';
-import { showSchema, showSchemas } from './schemas.js';
+import { showSchema, showSchemaId, showSchemas } from './schemas.js';
+import { startSearch } from './search.js';
 import { returnFromProvider, showSession, showSignIn } from './session.js';
 import { showTables } from './tables.js';
 import { showTopic } from './topic.js';
@@ -19,15 +23,8 @@ import { showWhoAmI } from './whoami.js';
 function show() {
   cancelRequests();
   showCommand();
-  const [, named, name = '', tab = ''] = location.hash.split('/');
-  const page = named || 'overview';
-  for (const link of document.querySelectorAll('header nav a')) {
-    if (link.hash.startsWith(`#/${page}`)) {
-      link.setAttribute('aria-current', 'page');
-    } else {
-      link.removeAttribute('aria-current');
-    }
-  }
+  const { page, name, tab } = route();
+  markPage(page.replace(/^new-|-id$/, ''));
   say('');
   main.replaceChildren();
   main.ariaBusy = 'true';
@@ -46,12 +43,14 @@ async function render(page, name, tab) {
   document.title = `${subject || page} – Millrace`;
   switch (page) {
     case 'topics': return showTopics();
+    case 'new-topic': return showNewTopic();
     case 'topic': return showTopic(subject, tab);
     case 'groups': return showGroups();
     case 'queues': return showGroups(true);
     case 'group': return showGroup(subject);
     case 'schemas': return showSchemas();
     case 'schema': return showSchema(subject);
+    case 'schema-id': return showSchemaId(subject);
     case 'nodes': return showNodes();
     case 'tables': return showTables();
     case 'mirrors': return showMirrors();
@@ -65,10 +64,10 @@ async function render(page, name, tab) {
 
 /** Says at the top of a page why it is incomplete, since its empty tables would mislead. */
 function showFailure(failure) {
-  if (!main.querySelector('h1')) {
-    main.prepend(element('h1', {}, 'This page cannot be shown'));
+  if (!main.querySelector('.title')) {
+    main.prepend(title('This page cannot be shown'));
   }
-  main.querySelector('h1').after(element('p', { class: 'card alarm failure', role: 'alert' }, failure.message));
+  main.querySelector('.title').after(element('p', { class: 'card alarm failure', role: 'alert' }, failure.message));
 }
 
 function start() {
@@ -77,8 +76,8 @@ function start() {
 }
 
 addEventListener('hashchange', () => {
-  show();
   main.focus({ preventScroll: true });
+  show();
   scrollTo(0, 0);
 });
 addEventListener('unauthenticated', (event) => showSignIn(start, event.detail));
@@ -87,5 +86,10 @@ document.querySelector('.skip').addEventListener('click', (event) => {
   event.preventDefault();
   main.focus();
 });
+document.getElementById('copy-command').addEventListener('click', () => attempt(async () => {
+  await copyText(document.getElementById('command').textContent);
+  say('Copied the command.');
+}));
+startSearch();
 returnFromProvider();
 start();

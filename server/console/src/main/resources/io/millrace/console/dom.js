@@ -1,8 +1,9 @@
 // Builds elements. User data, such as keys, values and names, enters the page only as text: no
 // module uses innerHTML, and the server forbids inline scripts.
+import { address } from './address.js';
+import { number } from './format.js';
 
 export const main = document.getElementById('main');
-export const MAX_ROWS = 500;
 const MAX_PHONE_COLUMNS = 4;
 
 export function element(tag, attributes = {}, ...children) {
@@ -24,28 +25,12 @@ export function say(text, isAlarm = false) {
   message.className = isAlarm ? 'alarm' : '';
 }
 
-/** Shows the equivalent command. */
-export function showCommand(...words) {
-  document.getElementById('command').textContent = words.length ? `bin/millrace ${words.map(shellWord).join(' ')}` : '';
-}
-
-/** Adds the zone to a time that names none: the console reads it as UTC, and a command as local time. */
-export function inUtc(position) {
-  const [, date, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.,]+))?$/i.exec(position.trim()) ?? [];
-  return date ? `${date}T${time}Z` : position;
-}
-
-/** One word for bash and zsh, without characters that a terminal would obey when it is pasted. */
-function shellWord(word) {
-  if (/^[\w.,:=@%+/-]+$/.test(word)) {
-    return word;
+/** Marks the link in the header whose page begins with a name. */
+export function markPage(name) {
+  for (const each of document.querySelectorAll('header nav a')) {
+    each.ariaCurrent = each.hash.startsWith(`#/${name}`) ? 'page' : null;
   }
-  if (!/\p{C}/u.test(word)) {
-    return `'${word.replaceAll("'", "'\\''")}'`;
-  }
-  const escaped = (letter) =>
-    [...new TextEncoder().encode(letter)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
-  return `$'${word.replace(/[\p{C}'\\!]/gu, escaped)}'`;
+  document.querySelector('header [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
 }
 
 /** Runs the action of a button or form, and shows its error. */
@@ -71,17 +56,12 @@ function restoreFocus(former) {
   }
 }
 
-export const number = new Intl.NumberFormat();
-
 /** Formats a value for which the server sends -1 if it cannot find it out. */
 export const orUnknown = (value, format = number.format) =>
   (value < 0 ? element('span', { class: 'none' }, 'unknown') : format(value));
 
-export function size(bytes) {
-  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
-  const unit = Math.min(units.length - 1, Math.floor(Math.log10(Math.max(1, bytes)) / 3));
-  return `${(bytes / 1000 ** unit).toFixed(unit && bytes / 1000 ** unit < 10 ? 1 : 0)} ${units[unit]}`;
-}
+/** Formats a value that is often 0, or not measured. A dash lets the others stand out. */
+export const orDash = (value, format = number.format) => (value > 0 ? format(value) : element('span', { class: 'quiet' }, '–'));
 
 /** A table. `columns`: the title, a function that renders a cell, and a CSS class. */
 export function table(caption, columns) {
@@ -97,6 +77,7 @@ export function table(caption, columns) {
   }));
   return {
     node,
+    head,
     add: (line) => body.append(row(line)),
     addFirst: (line) => body.prepend(row(line)),
     replace: (shown) => body.replaceChildren(...shown.map(row)),
@@ -125,8 +106,56 @@ export const button = (text, work, attributes = {}) =>
   element('button', { type: 'button', onclick: () => attempt(work), ...attributes }, text);
 
 /** A link to the page of a topic, a group, a node or a subject. */
-export const link = (page, name) =>
-  element('a', { href: `#/${page}/${encodeURIComponent(name)}` }, String(name) || '(no name)');
+export const link = (page, name, parameters = {}, text = String(name) || '(no name)') =>
+  element('a', { href: address(page, name, parameters) }, text);
+
+export const joined = (nodes, separator = ', ') => nodes.flatMap((node, index) => (index ? [separator, node] : [node]));
+
+/** Returns the parts of a sentence, with the commands that it quotes as code. */
+export const withCode = (text) =>
+  text.split(/'((?:millrace|kafka-)[^']*)'(?=[ .,]|$)/).map((part, index) => (index % 2 ? element('code', {}, part) : part));
+
+/** The head of a page. `parent` is the title and the address of the list that it belongs to. */
+export function title(text, { parent, actions = [] } = {}) {
+  return element('div', { class: 'title' },
+    parent ? element('a', { class: 'parent', href: parent[1] }, parent[0]) : '', element('h1', {}, text), ...actions);
+}
+
+/** A line of names with their values, below a title. A name is shown once `set` has given it a value. */
+export function facts(...names) {
+  const items = new Map(names.map((name) => [name, element('div', { hidden: true }, element('dt', {}, name), element('dd'))]));
+  return {
+    node: element('dl', { class: 'facts' }, ...items.values()),
+    set: (name, ...value) => {
+      items.get(name).hidden = !value.length;
+      items.get(name).lastChild.replaceChildren(...value);
+    },
+  };
+}
+
+/** A section whose content is loaded on its own, so that a refusal or a failure hides nothing else. */
+export function section(heading, load, ...children) {
+  const body = element('div', {}, ...children);
+  load().catch((failure) => failure.name === 'AbortError' || body.replaceChildren(element('p', { class: 'card quiet' }, failure.message)));
+  return element('section', {}, element('h2', {}, heading), body);
+}
+
+export async function copyText(text) {
+  if (navigator.clipboard) {
+    await navigator.clipboard.writeText(text);
+    return;
+  }
+  // A page without TLS has only this way, unless it comes from the same machine.
+  const focused = document.activeElement;
+  const area = document.body.appendChild(element('textarea', { class: 'unseen' }, text));
+  area.select();
+  const isCopied = document.execCommand('copy');
+  area.remove();
+  focused.focus();
+  if (!isCopied) {
+    throw new Error('The browser does not allow copying.');
+  }
+}
 
 /** `tone`: good, warning or alarm. */
 export const badge = (text, tone = '') => element('span', { class: `badge ${tone}` }, text);

@@ -1,22 +1,41 @@
 // The list of groups, and that of queues, which are the share groups.
 import { all } from './api.js';
-import { MAX_ROWS, badge, element, main, number, showCommand, table } from './dom.js';
+import { matching, showCommand } from './command.js';
+import { badge, element, joined, link, main, orDash, orUnknown, title } from './dom.js';
+import { compact, duration, number } from './format.js';
+import { list } from './list.js';
+
+export const stateBadge = (state) => badge(state, { stable: 'good', empty: '' }[state.toLowerCase()] ?? 'warning');
+
+const lag = (line) => element('span', {}, ...(line.isGrowing ? [badge('growing', 'warning'), ' '] : []), orUnknown(line.behind));
+
+const topics = (line) => element('span', {}, ...joined(line.topics.map((topic) => link('topic', topic))),
+  line.topicCount > line.topics.length ? ` and ${number.format(line.topicCount - line.topics.length)} more` : '');
+
+export const GROUP_COLUMNS = [
+  ['Group', (line) => link('group', line.group), 'name', (line) => line.group],
+  ['Type', (line) => line.type.toLowerCase(), 'minor', (line) => line.type],
+  ['State', (line) => stateBadge(line.state), '', (line) => line.state],
+  ['Topics', topics, 'minor', (line) => line.topics[0] ?? ''],
+  ['Members', (line) => orUnknown(line.members), 'number', (line) => line.members],
+  ['Records/s', (line) => orDash(line.recordsOut, compact.format), 'number', (line) => line.recordsOut],
+  // An unknown lag comes first, because it may be the largest.
+  ['Lag', lag, 'number', (line) => (line.behind < 0 ? Infinity : line.behind)],
+  ['Lag in time', (line) => orDash(line.seconds * 1000, duration), 'number', (line) => line.seconds],
+];
 
 export async function showGroups(onlyQueues = false) {
-  const title = onlyQueues ? 'Queues' : 'Groups';
-  showCommand('group', 'lag');
-  const list = table(title, [
-    ['Group', (line) => element('a', { href: `#/group/${encodeURIComponent(line.group)}` }, line.group || '(no name)')],
-    ['Type', (line) => line.type],
-    ['State', (line) => badge(line.state, line.state.toLowerCase() === 'stable' ? 'good' : '')],
-    ['Lag', (line) => (line.behind < 0 ? 'unknown' : number.format(line.behind)), 'number'],
-  ]);
-  const none = element('p', { class: 'quiet' });
-  main.replaceChildren(element('h1', {}, title), list.node, none);
-  const groups = (await all('groups')).filter((line) => !onlyQueues || line.type.toLowerCase() === 'share');
-  // An unknown lag comes first, because it may be the largest.
-  groups.sort((a, b) => (b.behind < 0) - (a.behind < 0) || b.behind - a.behind).slice(0, MAX_ROWS).forEach(list.add);
-  none.textContent = groups.length > MAX_ROWS
-    ? `${number.format(groups.length - MAX_ROWS)} more groups have less lag.`
-    : groups.length ? '' : `There are no ${title.toLowerCase()}.`;
+  const name = onlyQueues ? 'Queues' : 'Groups';
+  const groups = list(name, GROUP_COLUMNS.filter(([column]) => !onlyQueues || !['Type', 'Records/s', 'Lag in time'].includes(column)), {
+    text: (line) => line.group,
+    sort: 'Lag',
+    empty: `There are no ${name.toLowerCase()}.`,
+    filters: [['lagging', 'only those that lag', (line, isChecked) => !isChecked || line.behind !== 0]],
+    onChange: (text, checked) =>
+      showCommand('group', 'list', ...matching(text), ...(onlyQueues ? ['--type', 'share'] : []), ...(checked.size ? ['--lagging'] : [])),
+  });
+  main.replaceChildren(title(name), groups.node);
+  const wanted = (lines) => lines.filter((line) => !onlyQueues || line.type.toLowerCase() === 'share');
+  await groups.load(all('groups').then(wanted), async () =>
+    wanted(await all('names', { of: 'groups' })).map((line) => ({ group: line.name })));
 }

@@ -1,9 +1,10 @@
 // Shows JSON as a collapsible tree. It works on the tokens of the text, because parsed values would
 // lose the digits of large numbers, the order of fields, and repeated fields.
-import { element, number } from './dom.js';
+import { element } from './dom.js';
+import { number } from './format.js';
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]]|[^\s,:{}[\]"]+/g;
-const PREVIEW = 140;
+const PREVIEW = 200;
 const STEP = 200;
 
 function parse(text) {

@@ -1,45 +1,47 @@
 // The mirrors of other clusters, with the state and the lag of their topics.
 import { all, repeat } from './api.js';
-import { MAX_ROWS, badge, element, link, main, number, showCommand, table } from './dom.js';
+import { showCommand } from './command.js';
+import { badge, element, link, main, orDash, table, title } from './dom.js';
+import { count, duration } from './format.js';
+import { list } from './list.js';
 
 const TICK_MS = 5000;
+const MAX_NOTES = 100;
 
-const seconds = (ms) => (ms < 0 ? '' : `${(ms / 1000).toFixed(1)} s`);
-
-export async function showMirrors() {
+export function showMirrors() {
   showCommand('mirror', 'status');
-  const state = element('p', { class: 'quiet' });
+  const state = element('p', { class: 'card quiet empty', hidden: true });
   const mirrors = table('Mirrors', [
     ['Mirror', (line) => line.mirror],
     ['Source', (line) => line.source],
-    ['Age of group offsets', (line) => seconds(line.groupsAgeMs), 'number'],
+    ['Age of group offsets', (line) => orDash(line.groupsAgeMs, duration), 'number'],
   ]);
-  const topics = table('Mirrored topics', [
-    ['Topic', (line) => link('topic', line.topic)],
-    ['Mirror', (line) => line.mirror],
-    ['State', (line) => badge(line.state, line.problem ? 'alarm' : 'good')],
-    ['Lag', (line) => (line.lag < 0 ? '' : number.format(line.lag)), 'number'],
-    ['Behind', (line) => seconds(line.lagMs), 'number'],
+  const topics = list('Mirrored topics', [
+    ['Topic', (line) => link('topic', line.topic), 'name', (line) => line.topic],
+    ['Mirror', (line) => line.mirror, '', (line) => line.mirror],
+    ['State', (line) => badge(line.state, line.problem ? 'alarm' : 'good'), '', (line) => `${line.problem ? 0 : 1} ${line.state}`],
+    ['Lag', (line) => orDash(line.lag), 'number', (line) => line.lag],
+    ['Lag in time', (line) => orDash(line.lagMs, duration), 'number', (line) => line.lagMs],
     ['Problem', (line) => line.problem],
-  ]);
-  const findings = element('ul');
-  const body = element('div', {}, mirrors.node, findings, element('h2', {}, 'Topics'), topics.node);
-  body.hidden = true;
+  ], { text: (line) => line.topic, sort: 'State', empty: 'No topic is mirrored yet.' });
+  const findings = element('ul', { class: 'findings' });
+  const body = element('div', { hidden: true }, mirrors.node, findings, element('h2', {}, 'Topics'), topics.node);
+  const notes = (line) => [
+    ...line.notes.slice(0, MAX_NOTES),
+    ...(line.notes.length > MAX_NOTES ? [`${count(line.notes.length - MAX_NOTES, 'more note')}.`] : []),
+  ];
   const load = async () => {
     const lines = await all('mirrors');
     const heads = lines.filter((line) => !line.topic);
-    const found = lines.filter((line) => line.topic).sort((a, b) => Boolean(b.problem) - Boolean(a.problem));
     body.hidden = !heads.length;
-    state.textContent = heads.length ? `Topics: ${number.format(found.length)}.` : 'This cluster has no mirrors.';
+    Object.assign(state, { hidden: heads.length > 0, textContent: 'This cluster has no mirrors.' });
     mirrors.replace(heads);
-    topics.replace(found.slice(0, MAX_ROWS));
+    topics.refresh(lines.filter((line) => line.topic));
     findings.replaceChildren(...heads.flatMap((line) => [
       ...line.problems.map((text) => element('li', {}, badge('problem', 'alarm'), ` ${line.mirror}: ${text}`)),
-      ...line.notes.slice(0, MAX_ROWS).map((text) => element('li', {}, `${line.mirror}: ${text}`)),
+      ...notes(line).map((text) => element('li', {}, `${line.mirror}: ${text}`)),
     ]));
   };
-  main.replaceChildren(element('h1', {}, 'Mirrors'), state, body);
-  repeat(load, (failure) => {
-    state.textContent = failure.message;
-  }, TICK_MS);
+  main.replaceChildren(title('Mirrors'), state, body);
+  repeat(load, (failure) => Object.assign(state, { hidden: false, textContent: failure.message }), TICK_MS);
 }

@@ -1,6 +1,7 @@
 // The section with the moves of partitions between brokers.
 import { all, change, repeat } from './api.js';
-import { badge, button, element, field, form, link, say, showCommand, table } from './dom.js';
+import { operand, showCommand } from './command.js';
+import { badge, button, element, field, form, link, say, table } from './dom.js';
 
 const TICK_MS = 2000;
 /** The plan is work for the controller, so it is asked for less often while nothing moves. */
@@ -46,7 +47,7 @@ export function moves(onChange, only) {
     }
   };
   const move = async (name, index, brokers) => {
-    showCommand('cluster', 'move', name, index, ...(brokers ? ['--to', brokers] : ['--cancel']));
+    showCommand('cluster', 'move', operand(name), operand(index), ...(brokers ? ['--to', brokers] : ['--cancel']));
     await change('move', { topic: name, partition: index, to: brokers });
     previous = ''; // a short move may be over already
     await load();

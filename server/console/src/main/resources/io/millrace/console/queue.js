@@ -1,15 +1,23 @@
 // The parts of a group's page that only share groups have.
 import { all, lines } from './api.js';
-import { attempt, element, link, number, say, showCommand, table } from './dom.js';
+import { operand, showCommand } from './command.js';
+import { attempt, button, element, link, orDash, orUnknown, say, table, withCode } from './dom.js';
+import { count, number } from './format.js';
+import { list } from './list.js';
 
-const known = (value) => (value >= 0 ? number.format(value) : 'unknown');
+/** A leader counts records only while the group has consumers. */
+const known = (value) => (value === undefined ? orDash(0) : orUnknown(value));
 
-/** The lag of each partition, and what holds it up. `show` takes the lines of `queue`. */
-export function queueLag() {
-  const list = table('Partitions', [
-    ['Partition', (line) => line.partition],
-    ['Start offset', (line) => known(line.start), 'number'],
-    ['Lag', (line) => known(line.behind), 'number'],
+/** The lag of each partition, and what holds it up. `show` takes the lines of `queue`, and returns those of the partitions. */
+export function queueLag(reset) {
+  const lag = (line) => (line.behind > 0
+    ? Object.assign(link('topic', line.topic, { partition: line.index, at: line.start }, number.format(line.behind)),
+      { title: `Show the oldest unfinished record of ${line.partition}` })
+    : known(line.behind));
+  const partitions = list('Partitions', [
+    ['Partition', (line) => link('topic', line.topic, {}, line.partition), 'name', (line) => line.partition],
+    ['Start offset', (line) => known(line.start), 'number minor'],
+    ['Lag', lag, 'number', (line) => line.behind],
     ['Unread', (line) => known(line.unread), 'number'],
     ['Ready', (line) => known(line.ready), 'number'],
     ['Held', (line) => known(line.acquired), 'number'],
@@ -17,14 +25,21 @@ export function queueLag() {
     ['Waiting for retry', (line) => known(line.waitingForRetry), 'number'],
     ['Scheduled', (line) => known(line.scheduled), 'number'],
     ['Dead', (line) => known(line.waitingForDeadLetterTopic), 'number'],
-  ]);
-  const findings = element('ul');
+    ['', (line) => button('Reset…', () => reset.choose(line.topic, line.index), { 'aria-label': `Reset ${line.partition}` })],
+  ], { id: 'offsets', text: (line) => line.partition, sort: 'Partition', empty: 'The group has not started on any partition.' });
+  const findings = element('ul', { class: 'findings' });
   return {
-    node: element('div', {}, findings, list.node),
+    node: partitions.node,
+    findings,
     show: (found) => {
-      list.replace(found.filter((line) => line.partition));
+      const rows = found.filter((line) => line.partition).map((line) => {
+        const [, topic, index] = /^(.*)-(\d+)$/.exec(line.partition);
+        return { ...line, topic, index };
+      });
+      partitions.show(rows);
       findings.replaceChildren(...found.filter((line) => line.what).map((line) =>
-        element('li', {}, `${line.what}.${line.cure ? ` Suggestion: ${line.cure}.` : ''}`)));
+        element('li', {}, `${line.what}.`, ...withCode(line.cure && ` Suggestion: ${line.cure}.`))));
+      return rows;
     },
   };
 }
@@ -32,7 +47,7 @@ export function queueLag() {
 /** The section for dead letters. Its button for redriving works only after a dry run. */
 export function deadLetters(group, reload) {
   const results = table('Dead letters', [
-    ['Result', (line) => line.result],
+    ['Result', (line) => (line.isDryRun && ['redriven', 'copied'].includes(line.result) ? `would be ${line.result}` : line.result)],
     ['Letters', (line) => number.format(line.letters), 'number'],
     ['First letter', (line) => line.first],
     ['Meaning', (line) => line.meaning],
@@ -47,23 +62,23 @@ export function deadLetters(group, reload) {
     disabled: true,
     onclick: () => attempt(async () => {
       redrive.disabled = true;
-      showCommand('group', 'redrive', group);
+      showCommand('group', 'redrive', operand(group));
       const found = [];
       for await (const line of lines('redrive', { group }, '')) {
         found.push(line);
       }
-      const count = show(found.filter((line) => line.result));
+      const letters = show(found.filter((line) => line.result));
       await reload();
-      say(`Records redriven: ${number.format(count)}.`);
+      say(`Redrove ${count(letters, 'record')}.`);
     }),
   }, 'Redrive');
   const dryRun = element('button', {
     type: 'button',
     onclick: () => attempt(async () => {
-      showCommand('group', 'redrive', group, '--dry-run');
-      const count = show(await all('dead-letters', { group }));
-      redrive.disabled = !count;
-      say(`Records to redrive: ${number.format(count)}. Nothing was changed.`);
+      showCommand('group', 'redrive', operand(group), '--dry-run');
+      const letters = show((await all('dead-letters', { group })).map((line) => ({ ...line, isDryRun: true })));
+      redrive.disabled = !letters;
+      say(`This would redrive ${count(letters, 'record')}. Nothing was changed.`);
     }),
   }, 'Dry run');
   show([]);

@@ -1,6 +1,7 @@
 // The quotas of users, clients and addresses.
 import { all, change } from './api.js';
-import { button, choice, element, field, form, main, say, table } from './dom.js';
+import { button, choice, element, field, form, main, say, title } from './dom.js';
+import { list } from './list.js';
 
 const NAMES = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate', 'connection_creation_rate'];
 const DEFAULT = '<default>';
@@ -8,19 +9,14 @@ const DEFAULT = '<default>';
 const describe = (entity) => Object.entries(entity).map(([type, name]) => `${type} ${name ?? DEFAULT}`).join(', ');
 
 export async function showQuotas() {
-  const none = element('p', { class: 'quiet' });
-  const list = table('Quotas', [
-    ['Applies to', (line) => describe(line.entity)],
-    ['Quota', (line) => line.name],
+  const quotas = list('Quotas', [
+    ['Applies to', (line) => describe(line.entity), 'name', (line) => describe(line.entity)],
+    ['Quota', (line) => line.name, '', (line) => line.name],
     ['Limit', (line) => line.value, 'number'],
     ['', (line) => button('Remove', () => set({ ...line, value: '' }),
       { 'aria-label': `Remove ${line.name} of ${describe(line.entity)}` })],
-  ]);
-  const load = async () => {
-    const found = await all('quotas');
-    list.replace(found);
-    none.textContent = found.length ? '' : 'There are no quotas.';
-  };
+  ], { id: 'quotas', text: (line) => describe(line.entity), sort: 'Applies to', empty: 'There are no quotas.' });
+  const load = async () => quotas.show(await all('quotas'));
   const set = async (quota) => {
     await change('set-quota', {}, JSON.stringify(quota));
     await load();
@@ -30,7 +26,7 @@ export async function showQuotas() {
     .map(([type, label]) => [type, ...field(label, { list: 'default', autocomplete: 'off' })]);
   const [nameLabel, name] = choice('Quota', NAMES);
   const [limitLabel, limit] = field('Limit', { required: true, inputmode: 'decimal', autocomplete: 'off' });
-  main.replaceChildren(element('h1', {}, 'Quotas'), list.node, none, element('h2', {}, 'Set a quota'),
+  main.replaceChildren(title('Quotas'), quotas.node, element('h2', {}, 'Set a quota'),
     element('p', { class: 'quiet' }, `Name a user, a client ID, both, or an IP address. ${DEFAULT} applies to each one without a quota of its own.`),
     element('datalist', { id: 'default' }, element('option', { value: DEFAULT })),
     form(() => set({

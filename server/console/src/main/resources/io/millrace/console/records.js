@@ -1,112 +1,116 @@
-// The part of a topic page that reads, finds and exports records.
+// The part of a topic page that reads, finds and exports records. The address has the selection,
+// and may have `key`, to show the newest record of a key, or `at`, to show a partition from an offset on.
+import { parameter, remember } from './address.js';
 import { all, lines, pageSignal } from './api.js';
-import { MAX_ROWS, attempt, badge, button, element, field, form, inUtc, number, showCommand, size, table } from './dom.js';
-import { jsonTree } from './json-tree.js';
-import { headerLines, sendForm } from './send.js';
+import { flag, inUtc, operand, showCommand } from './command.js';
+import { attempt, button, choice, element, field, form } from './dom.js';
+import { count, number } from './format.js';
+import { recordTable } from './record-table.js';
+import { sendForm } from './send.js';
 
-const LONG = 300;
+const PAGE_SIZE = 50;
+const MAX_FOLLOWED = 500;
+const FORMATS = ['auto', 'text', 'integer', 'decimal', ['uuid', 'UUID'], 'hex', 'base64'];
 
-function shortened(text) {
-  if (text.length <= LONG) {
-    return text;
-  }
-  const node = element('span', {}, `${text.slice(0, LONG)}… `,
-    button(`all ${number.format(text.length)} characters`, () => node.replaceChildren(text)));
-  return node;
+/** Returns the form of the selection. Its fields have the names of the parameters. */
+function selectionForm(onSubmit) {
+  const position = (placeholder) => ({ placeholder, list: 'positions', size: 9, autocomplete: 'off' });
+  const fields = {
+    find: field('Key, value or header contains', { type: 'search', autocomplete: 'off' }, 'wide'),
+    where: field('Where', { placeholder: 'value.total >= 100 and header.source = web', autocomplete: 'off' }, 'wide'),
+    since: field('Since', position('start')),
+    before: field('Before', position('end')),
+    partition: field('Partition', { type: 'number', min: 0, max: 999999, placeholder: 'all' }),
+    keys: choice('Keys as', FORMATS),
+    values: choice('Values as', FORMATS),
+  };
+  const [followLabel, follow] = field('follow', { type: 'checkbox', checked: parameter('follow') === 'yes' }, 'check');
+  const usual = (input) => (input instanceof HTMLSelectElement ? 'auto' : '');
+  Object.entries(fields).forEach(([name, [, input]]) => {
+    input.value = parameter(name, usual(input));
+  });
+  const [[findLabel], ...others] = Object.values(fields);
+  const more = element('div', { class: 'more' }, ...others.map(([label]) => label), followLabel);
+  const unfold = button('Filters', () => {
+    unfold.ariaExpanded = String(more.classList.toggle('open'));
+  }, { class: 'phone-only', 'aria-expanded': 'false' });
+  const node = form(onSubmit, findLabel, more, unfold, element('button', {}, 'Read'));
+  node.className = 'selection';
+  return {
+    node,
+    follow,
+    formats: [fields.keys[1], fields.values[1]],
+    values: () => Object.fromEntries(Object.entries(fields).map(([name, [, input]]) => [name, input.value === usual(input) ? '' : input.value])),
+  };
 }
 
-/** A cell with the key or the value of a record. */
-function data(part, ifNull) {
-  const cell = (...children) => element('td', { class: 'data' }, ...children);
-  if (part === null) {
-    return cell(ifNull);
-  }
-  if (part.base64 !== undefined) {
-    return cell(badge(`${size(part.bytes)}, base64`), ' ', shortened(part.base64));
-  }
-  const schema = part.schema === undefined ? [] : [badge(`schema ${part.schema} ${part.message ?? ''}`.trim(), 'good'), ' '];
-  return cell(...schema, part.text === '' ? element('span', { class: 'none' }, 'empty') : jsonTree(part.text) ?? shortened(part.text));
-}
-
-function time(ms) {
-  const date = new Date(ms);
-  return ms < 0 || Number.isNaN(date.getTime()) ? String(ms) : date.toISOString().replace('T', ' ').replace('Z', '');
+/** Returns a button that shows and hides a panel, and a function that shows it. */
+function toggle(text, panel) {
+  const show = (isShown) => {
+    panel.hidden = !isShown;
+    node.ariaExpanded = String(isShown);
+  };
+  const node = button(text, () => {
+    show(panel.hidden);
+    panel.querySelector('input').focus();
+  });
+  panel.classList.add('card', 'panel');
+  show(false);
+  return [node, () => show(true)];
 }
 
 export function showRecords(topic, section) {
-  const position = (placeholder) => ({ placeholder, list: 'positions', size: 10, autocomplete: 'off' });
-  const [findLabel, find] = field('Key, value or header contains', { type: 'search', autocomplete: 'off' }, 'wide');
-  const [whereLabel, where] = field('Where', { placeholder: 'value.total >= 100 and header.source = web', autocomplete: 'off' }, 'wide');
-  const [sinceLabel, since] = field('Since', position('start'));
-  const [beforeLabel, before] = field('Before', position('end'));
-  const [partitionLabel, partition] = field('Partition', { type: 'number', min: 0, max: 999999, placeholder: 'all' });
-  const [liveLabel, live] = field('follow', { type: 'checkbox' }, 'check');
-  const [newestLabel, newest] = field('Newest record with the key', { required: true, autocomplete: 'off' });
+  const selection = selectionForm(() => go({}));
+  const [keyLabel, key] = field('Newest record with the key', { required: true, autocomplete: 'off', value: parameter('key') }, 'wide');
+  const finder = element('div', {}, form(() => go({ key: key.value }), keyLabel, element('button', {}, 'Find')),
+    element('p', { class: 'quiet' }, 'For a binary key, choose its format under “Keys as”.'));
+  const sender = sendForm(topic);
+  const [findButton, openFinder] = toggle('Find a key', finder);
+  const [sendButton, openSender] = toggle('Send a record', sender.node);
+  const records = recordTable(topic, (line) => {
+    openSender();
+    sender.copy(line);
+  });
   const status = element('span', { class: 'quiet', role: 'status' });
   const bar = element('progress', { hidden: true, 'aria-label': 'Records searched' });
-  const sender = sendForm(topic);
-  const list = table('Records', [
-    ['Time (UTC)', (line) => time(line.timeMs), 'nowrap'],
-    ['Partition@offset', (line) => `${line.partition}@${line.offset}`, 'number'],
-    ['Key', (line) => data(line.key, element('span', { class: 'none' }, 'none'))],
-    ['Value', (line) => data(line.value, badge('tombstone', 'warning'))],
-    ['Headers', (line) => element('td', { class: 'data' }, shortened(headerLines(line.headers)))],
-    ['', (line) => button('Copy', () => sender.copy(line),
-      { 'aria-label': `Edit a copy of the record at ${line.partition}@${line.offset}` })],
-  ]);
-  list.node.classList.add('records');
-  list.node.firstChild.classList.remove('stacked');
-
-  let reading = new AbortController();
-  /** The selection, the cursors of the pages up to the one shown, and the cursor of the next. */
-  let selection;
-  let cursors;
-  let next;
-  const newer = button('Newer', () => read(cursors.slice(0, -1)), { disabled: true });
-  const older = button('Older', () => read([...cursors, next]), { disabled: true });
-  const stop = button('Stop', () => {
-    reading.abort();
-    status.textContent = `Stopped, with ${number.format(list.rows.length)} records shown.`;
-  }, { hidden: true });
   const exports = [['jsonl', 'Export JSON lines'], ['csv', 'Export CSV']]
     .map(([format, text]) => [format, element('a', { download: true }, text)]);
 
-  const receive = (line, follows) => {
-    if (line.isNew) {
-      list.addFirst(line);
-      list.rows[MAX_ROWS]?.remove();
-    } else if ('offset' in line) {
-      list.add(line);
-    } else if ('seen' in line) {
-      Object.assign(bar, { max: line.total || 1, value: line.seen, hidden: false });
-      status.textContent = `Searched ${number.format(line.seen)} of ${number.format(line.total)} records…`;
-    } else if ('cursor' in line) {
-      next = line.cursor;
-      older.disabled = !next;
-      bar.hidden = true;
-      status.textContent = `${number.format(list.rows.length)} shown of ${number.format(line.total)} `
-        + `${cursors.length > 1 ? 'older ' : ''}records.`
-        + (line.offline ? ` ${line.offline} offline partitions are left out.` : '')
-        + (follows ? ' Following.' : '');
-    }
+  let reading = new AbortController();
+  /** What the two buttons for paging do; undefined where there is no such page. */
+  const turns = {};
+  const turn = (text, name) => button(text, async () => {
+    await turns[name]();
+    records.node.scrollIntoView({ block: 'nearest' });
+  });
+  const newer = turn('Newer', 'newer');
+  const older = turn('Older', 'older');
+  const offer = (offered) => {
+    Object.assign(turns, offered);
+    newer.disabled = !turns.newer;
+    older.disabled = !turns.older;
   };
-  const read = async (path) => {
+  const stop = button('Stop', () => {
+    reading.abort();
+    status.textContent = `Stopped, with ${count(records.rows.length, 'record')} shown.`;
+  }, { hidden: true });
+
+  /** Replaces the records with those that `work` adds. `exported` selects the same for a download. */
+  const read = async (exported, work) => {
     reading.abort();
     const mine = new AbortController();
     reading = mine;
-    cursors = path;
-    const follows = live.checked && path.length === 1;
-    list.clear();
+    records.clear();
+    records.node.classList.remove('from-offset');
     status.textContent = 'Reading…';
-    newer.disabled = path.length === 1;
-    older.disabled = true;
+    offer({ newer: undefined, older: undefined });
     stop.hidden = false;
-    exports.forEach(([format, node]) => node.setAttribute('href', `api/export?${new URLSearchParams({ ...selection, format })}`));
+    exports.forEach(([format, node]) => {
+      node.hidden = !exported;
+      node.setAttribute('href', `api/export?${new URLSearchParams({ topic, ...exported, format })}`);
+    });
     try {
-      const signal = AbortSignal.any([mine.signal, pageSignal()]);
-      for await (const line of lines('page', { ...selection, follow: follows ? 'yes' : 'no' }, path.at(-1), signal)) {
-        receive(line, follows);
-      }
+      await work(AbortSignal.any([mine.signal, pageSignal()]));
     } catch (failure) {
       if (!mine.signal.aborted) {
         status.textContent = '';
@@ -119,32 +123,93 @@ export function showRecords(topic, section) {
       }
     }
   };
-  const search = () => {
-    selection = { topic, find: find.value, where: where.value, since: since.value, before: before.value, partition: partition.value };
-    showCommand('consume', topic, `--from=${inUtc(since.value || 'start')}`, '-o', 'jsonl',
-      ...(live.checked ? ['-f'] : []), ...(partition.value ? ['-p', partition.value] : []));
-    return read(['']);
-  };
-  const findNewest = async () => {
-    reading.abort();
-    live.checked = false;
-    showCommand('find', topic, '--key', newest.value);
-    const [found] = await all('newest', { topic, key: newest.value });
+
+  /** @param cursors those of the pages up to the one to show */
+  const readNewest = (chosen, cursors) => read(chosen, async (signal) => {
+    const follows = parameter('follow') === 'yes' && cursors.length === 1;
+    offer({ newer: cursors.length > 1 ? () => readNewest(chosen, cursors.slice(0, -1)) : undefined });
+    for await (const line of lines('page', { topic, ...chosen, follow: follows ? 'yes' : 'no' }, cursors.at(-1), signal)) {
+      if (line.isNew) {
+        records.addFirst(line);
+        records.rows[MAX_FOLLOWED]?.remove();
+      } else if ('offset' in line) {
+        records.add(line);
+      } else if ('seen' in line) {
+        Object.assign(bar, { max: line.total || 1, value: line.seen, hidden: false });
+        status.textContent = `Searched ${number.format(line.seen)} of ${count(line.total, 'record')}…`;
+      } else if ('cursor' in line) {
+        offer({ older: line.cursor ? () => readNewest(chosen, [...cursors, line.cursor]) : undefined });
+        bar.hidden = true;
+        status.textContent = `${number.format(records.rows.length)} shown of ${count(line.total, cursors.length > 1 ? 'older record' : 'record')}.`
+          + (line.offline ? ` ${count(line.offline, 'offline partition is', 'offline partitions are')} left out.` : '')
+          + (follows ? ' Following.' : '');
+      }
+    }
+  });
+
+  const readFrom = (formats, partition, at) => read({ ...formats, partition, since: at }, async (signal) => {
+    const offsets = [];
+    records.node.classList.add('from-offset');
+    for await (const line of lines('page-at', { topic, ...formats, partition, at }, undefined, signal)) {
+      if ('offset' in line) {
+        offsets.push(line.offset);
+        records.add(line);
+      } else if ('end' in line) {
+        const jump = (offset) => () => go({ partition, at: offset });
+        offer({
+          newer: offsets.at(-1) + 1 < line.end ? jump(offsets.at(-1) + 1) : undefined,
+          older: offsets[0] === Number(at) && at > 0 ? jump(Math.max(0, at - PAGE_SIZE)) : undefined,
+        });
+        status.textContent = offsets.length
+          ? `Partition ${partition} from offset ${offsets[0]} on, oldest first.` : `Partition ${partition} has no record from offset ${at} on.`;
+      }
+    }
+  });
+
+  const readKey = (formats, wanted) => read(undefined, async (signal) => {
+    const [found] = await all('newest', { topic, key: wanted, keys: formats.keys }, signal);
     if (found) {
       // Reading it as a page decodes it.
-      selection = { topic, partition: found.partition, since: found.offset, before: found.offset + 1 };
-      await read(['']);
-    } else {
-      list.clear();
+      const one = { topic, ...formats, partition: found.partition, since: found.offset, before: found.offset + 1 };
+      for await (const line of lines('page', one, '', signal)) {
+        if ('offset' in line) {
+          records.add(line);
+        }
+      }
     }
-    older.disabled = true;
-    newer.disabled = true;
     status.textContent = found ? 'The newest one.' : 'No record has this key.';
+  });
+
+  /** Shows what the address says. */
+  const show = () => {
+    const chosen = Object.fromEntries(Object.keys(selection.values()).map((name) => [name, parameter(name)]));
+    const formats = { keys: chosen.keys, values: chosen.values };
+    const output = [...flag('--key-as', formats.keys), ...flag('--value-as', formats.values), '--decode', 'auto', '-o', 'jsonl'];
+    if (parameter('key')) {
+      openFinder();
+      showCommand('find', operand(topic), ...flag('--key', parameter('key')), ...output);
+      return readKey(formats, parameter('key'));
+    }
+    if (parameter('at')) {
+      showCommand('consume', operand(topic), '-p', chosen.partition || '0', ...flag('--from', inUtc(parameter('at'))), '-n', PAGE_SIZE, ...output);
+      return readFrom(formats, chosen.partition || '0', parameter('at'));
+    }
+    showCommand('consume', operand(topic), ...flag('-p', chosen.partition), ...flag('--from', inUtc(chosen.since)),
+      ...flag('--to', inUtc(chosen.before)), ...flag('--contains', chosen.find), ...flag('--where', chosen.where),
+      ...(parameter('follow') === 'yes' ? ['-f'] : []), ...output);
+    return readNewest(chosen, ['']);
   };
-  section.replaceChildren(
-    form(search, findLabel, whereLabel, sinceLabel, beforeLabel, partitionLabel, liveLabel, element('button', {}, 'Read')),
-    element('p', { class: 'row' }, status, bar, stop), list.node,
-    element('p', { class: 'row' }, newer, older, ...exports.map(([, node]) => node)),
-    form(findNewest, newestLabel, element('button', {}, 'Find')), sender.node);
-  attempt(search);
+  /** Puts the form into the address, and shows it. */
+  const go = (mode) => {
+    remember({ ...selection.values(), follow: selection.follow.checked ? 'yes' : '', key: '', at: '', ...mode }, true);
+    return show();
+  };
+  selection.formats.forEach((select) =>
+    select.addEventListener('change', () => attempt(() => go({ key: parameter('key'), at: parameter('at') }))));
+
+  section.replaceChildren(selection.node,
+    element('div', { class: 'row toolbar' }, status, bar, stop, element('span', { class: 'row end' }, findButton, sendButton)),
+    finder, sender.node, records.node,
+    element('p', { class: 'row' }, newer, older, ...exports.map(([, node]) => node)));
+  attempt(show);
 }

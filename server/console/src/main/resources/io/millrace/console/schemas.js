@@ -1,34 +1,54 @@
 // The list of subjects, and the page of one subject.
+import { address, parameter, remember } from './address.js';
 import { all, change } from './api.js';
-import { MAX_ROWS, attempt, badge, button, choice, element, field, form, link, main, number, option, say, showCommand, table } from './dom.js';
+import { matching, operand, showCommand } from './command.js';
+import { attempt, badge, button, choice, element, facts, field, form, link, main, option, say, table, title } from './dom.js';
+import { list } from './list.js';
 
 const LEVELS = ['BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE', 'NONE'];
 
 export async function showSchemas() {
-  showCommand('schema', 'list');
-  const [findLabel, find] = field('Name contains', { type: 'search', autocomplete: 'off' });
   const [nameLabel, name] = field('New subject', { required: true, placeholder: 'orders-value', autocomplete: 'off' });
-  const list = table('Subjects', [
-    ['Subject', (line) => link('schema', line.subject)],
-    ['Format', (line) => badge(line.type)],
-    ['Latest version', (line) => String(line.version), 'number'],
-    ['ID', (line) => String(line.id), 'number'],
-  ]);
-  const more = element('p', { class: 'quiet' });
-  main.replaceChildren(element('h1', {}, 'Schemas'), form(() => {}, findLabel), list.node, more,
-    form(() => {
-      location.hash = `#/schema/${encodeURIComponent(name.value)}`;
-    }, nameLabel, element('button', {}, 'Write its schema')));
-  const subjects = await all('subjects');
-  const show = () => {
-    const found = subjects.filter((line) => line.subject.toLowerCase().includes(find.value.toLowerCase()));
-    list.replace(found.slice(0, MAX_ROWS));
-    more.textContent = found.length > MAX_ROWS
-      ? `${number.format(found.length - MAX_ROWS)} more subjects match.`
-      : found.length ? '' : subjects.length ? 'There is no such subject.' : 'There are no subjects.';
-  };
-  find.addEventListener('input', show);
-  show();
+  const subjects = list('Subjects', [
+    ['Subject', (line) => link('schema', line.subject), 'name', (line) => line.subject],
+    ['Format', (line) => badge(line.type), '', (line) => line.type],
+    ['Latest version', (line) => String(line.version), 'number', (line) => line.version],
+    ['ID', (line) => String(line.id), 'number', (line) => line.id],
+  ], {
+    text: (line) => line.subject,
+    sort: 'Subject',
+    empty: 'There are no subjects.',
+    onChange: (text) => showCommand('schema', 'list', ...matching(text)),
+  });
+  main.replaceChildren(title('Schemas', {
+    actions: [form(() => {
+      location.hash = address('schema', name.value);
+    }, nameLabel, element('button', {}, 'Write its schema'))],
+  }), subjects.node);
+  subjects.show(await all('subjects'));
+}
+
+/** Leads from the schema ID of a record to a version that has it, of the record's topic if possible. */
+export async function showSchemaId(id) {
+  const uses = await all('schema-uses', { id });
+  const use = uses.find((line) => line.subject.startsWith(`${parameter('topic')}-`)) ?? uses[0];
+  if (!use) {
+    throw new Error(`No subject that you may see has the schema ${id}.`);
+  }
+  location.replace(address('schema', use.subject, { version: use.version }));
+}
+
+/** Returns the line below the title, with the topic whose keys or values a subject describes. */
+function subjectFacts(subject, head) {
+  const { node, set } = facts('Versions', 'Compatibility', 'Topic');
+  set('Versions', String(head.count));
+  set('Compatibility', head.level);
+  const [, topic] = /^(.+)-(?:key|value)$/.exec(subject) ?? [];
+  if (topic) {
+    // Without such a topic there is nothing to lead to.
+    all('names', { of: 'topics' }).then((found) => found.some((line) => line.name === topic) && set('Topic', link('topic', topic)), () => {});
+  }
+  return { node, set };
 }
 
 /** Returns the lines of the newer text, with those that were added and removed marked. */
@@ -76,6 +96,7 @@ function editor(subject, latest) {
   return element('section', {}, element('h2', {}, 'New version'),
     form(async () => {
       const { id } = await post('add-schema');
+      remember({ version: '', from: '' });
       await showSchema(subject);
       say(`The schema has the ID ${id}.`);
     }, textLabel, typeLabel, referencesLabel, button('Check', async () => {
@@ -85,56 +106,71 @@ function editor(subject, latest) {
     }), element('button', {}, 'Add')), problems);
 }
 
-function viewer(versions) {
+function viewer(subject, versions) {
   const numbers = versions.map((line, index) => [index, String(line.version)]);
   const [shownLabel, shown] = choice('Version', numbers);
   const [baseLabel, base] = choice('Differences from', [['', 'none'], ...numbers]);
-  const text = element('pre', { class: 'card' }, versions[0].text);
+  const text = element('pre', { class: 'card', tabindex: '0' });
+  const indexOf = (name) => versions.findIndex((line) => String(line.version) === parameter(name));
+  shown.value = Math.max(0, indexOf('version'));
+  base.value = indexOf('from') < 0 ? '' : indexOf('from');
+  const missing = parameter('version') && indexOf('version') < 0
+    ? element('p', { class: 'warning' }, `Version ${parameter('version')} is not among those below. The command at the bottom gets it.`) : '';
   const show = async () => {
+    showCommand('schema', 'get', operand(subject), ...(parameter('version') ? [operand(parameter('version'))] : []));
     const newer = versions[shown.value].text;
     text.replaceChildren(...(base.value ? await differences(versions[base.value].text, newer) : [newer]));
+    text.scrollTop = (text.querySelector('ins, del')?.offsetTop ?? 0) - text.clientHeight / 2;
   };
-  return element('section', { onchange: () => attempt(show) }, form(show, shownLabel, baseLabel), text);
+  const choose = () => {
+    remember({ version: versions[shown.value].version, from: versions[base.value]?.version ?? '' });
+    return show();
+  };
+  attempt(show);
+  return element('section', { onchange: () => attempt(choose) }, missing, form(choose, shownLabel, baseLabel), text);
 }
 
 export async function showSchema(subject) {
-  showCommand('schema', 'get', subject);
+  showCommand('schema', 'get', operand(subject));
   const [head, ...versions] = await all('subject', { subject });
-  const title = element('h1', {}, subject);
+  const heading = title(subject, { parent: ['Schemas', '#/schemas'] });
   if (!head) {
-    main.replaceChildren(title, element('p', { class: 'quiet' }, 'This subject has no versions.'), editor(subject));
+    main.replaceChildren(heading, element('p', { class: 'quiet' }, 'This subject has no versions.'), editor(subject));
     return;
   }
   const latest = versions.find((line) => !line.isDeleted);
   const remove = async (what, version, permanent) => {
     if (confirm(permanent ? `Delete ${what} permanently? Records that use it may become unreadable.` : `Delete ${what}?`)) {
       await change('delete-schema', { subject, version, permanent });
+      remember({ version: '', from: '' });
       await showSchema(subject);
       say(`Deleted ${what}.`);
     }
   };
-  const list = table('Versions', [
+  const rows = table('Versions', [
     ['Version', (line) => String(line.version), 'number'],
     ['ID', (line) => String(line.id), 'number'],
     ['Format', (line) => element('span', {}, badge(line.type), ' ', line.isDeleted ? badge('deleted', 'warning') : '')],
     ['References', (line) => element('span', {},
-      ...line.references.map((each) => element('div', {}, link('schema', each.subject), ` version ${each.version}`)))],
+      ...line.references.map((each) => element('div', {}, link('schema', each.subject, { version: each.version }), ` version ${each.version}`)))],
     ['', (line) => button(line.isDeleted ? 'Delete permanently' : 'Delete',
       () => remove(`version ${line.version} of ${subject}`, line.version, line.isDeleted),
       { 'aria-label': `Delete version ${line.version}${line.isDeleted ? ' permanently' : ''}` })],
   ]);
-  list.replace(versions);
+  rows.replace(versions);
+  const summary = subjectFacts(subject, head);
   const [levelLabel, level] = choice('Compatibility level', LEVELS);
   if (!LEVELS.includes(head.level)) {
     level.append(option(head.level));
   }
   level.value = head.level;
-  main.replaceChildren(title, list.node,
+  main.replaceChildren(heading, summary.node, viewer(subject, versions), element('h2', {}, 'Versions'), rows.node,
     head.count > versions.length ? element('p', { class: 'quiet' }, `The newest ${versions.length} of ${head.count} versions.`) : '',
-    viewer(versions), editor(subject, latest),
+    editor(subject, latest),
     element('h2', {}, 'Settings'),
     form(async () => {
       await change('set-level', { subject, level: level.value });
+      summary.set('Compatibility', level.value);
       say(`The level is ${level.value}.`);
     }, levelLabel, element('button', {}, 'Set level')),
     button(latest ? 'Delete this subject' : 'Delete this subject permanently',

@@ -1,6 +1,7 @@
 // The form that sends a record. A key or a value of the server is null, or has `text` or `base64`.
 import { all, change } from './api.js';
-import { choice, element, field, form, option, say, showCommand } from './dom.js';
+import { operand, showCommand } from './command.js';
+import { choice, element, field, form, option, say } from './dom.js';
 
 const wire = (part) => (part === null ? null : part.text ?? { base64: part.base64 });
 const typed = (text) => (/^\{"base64":"[^"]*"\}$/.test(text) ? JSON.parse(text) : text);
@@ -68,7 +69,7 @@ export function sendForm(topic) {
       hasValueSchema && message.value ? plain('valueMessage', message.value) : [],
       plain('headers', content(headers, parseHeaders)),
     ];
-    showCommand('produce', topic, '-i', 'jsonl');
+    showCommand('produce', operand(topic), '-i', 'jsonl');
     const answer = await change('send', { topic }, `{${fields.flat().join(',')}}`);
     say(`Sent to ${answer.place}.`);
   };
@@ -88,7 +89,7 @@ export function sendForm(topic) {
         .forEach((line) => offer(select, String(line.id), `version ${line.version}, ${line.type}`));
     }
   };
-  const node = element('section', {}, element('h2', {}, 'Send a record'),
+  const node = element('section', { 'aria-label': 'Send a record' },
     form(send, keyLabel, headersLabel, valueLabel, keySchemaLabel, valueSchemaLabel, messageLabel, tombstoneLabel,
       element('button', {}, 'Send')), note);
   let loading;

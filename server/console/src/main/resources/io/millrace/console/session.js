@@ -1,6 +1,7 @@
 // Signing in and out.
 import { all, cancelRequests, change, lines } from './api.js';
-import { button, element, field, form, main, say, showCommand } from './dom.js';
+import { showCommand } from './command.js';
+import { button, element, field, form, main, say } from './dom.js';
 
 const session = document.getElementById('session');
 const unmatched = document.getElementById('unmatched');

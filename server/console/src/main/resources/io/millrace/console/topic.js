@@ -1,83 +1,93 @@
 // The page of one topic.
-import { all, change } from './api.js';
+import { address } from './address.js';
+import { all } from './api.js';
 import { OF_TOPIC, charts } from './charts.js';
-import { button, element, field, form, inUtc, main, number, orUnknown, say, showCommand, size, table } from './dom.js';
+import { operand, showCommand } from './command.js';
+import { badge, element, facts, joined, link, main, orUnknown, title } from './dom.js';
+import { compact, duration, number } from './format.js';
+import { list } from './list.js';
 import { moves } from './moves.js';
 import { showRecords } from './records.js';
 import { showSettings } from './settings.js';
+import { showActions } from './topic-actions.js';
+import { showClients } from './topic-clients.js';
+import { recordsOf, sizeOf } from './topics.js';
 
-/** The forms that add partitions, and copy or delete records. */
-function showWork(topic, section) {
-  const [countLabel, count] = field('New number of partitions', { type: 'number', min: 1, required: true });
-  const [beforeLabel, before] = field('Delete records before', { required: true, list: 'positions', placeholder: '-1d', autocomplete: 'off' });
-  const [toLabel, to] = field('Copy records to the topic', { required: true, autocomplete: 'off' });
-  const [sinceLabel, since] = field('starting at', { value: 'start', list: 'positions', autocomplete: 'off' });
-  const [withLabel, wanted] = field('that contain', { placeholder: 'anything', autocomplete: 'off' });
-  section.replaceChildren(element('h2', {}, 'More'),
-    form(async () => {
-      showCommand('topic', 'set', topic, '--partitions', count.value);
-      await change('grow', { topic, partitions: count.value });
-      say(`${topic} has ${count.value} partitions.`);
-    }, countLabel, element('button', {}, 'Add partitions')),
-    form(async () => {
-      // The command searches values only, and treats the text as a regular expression.
-      const pattern = wanted.value.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-      showCommand('copy', topic, to.value, `--from=${inUtc(since.value)}`, ...(pattern ? ['--grep', `(?i)${pattern}`] : []));
-      const answer = await change('copy', { topic, to: to.value, from: since.value, find: wanted.value });
-      say(`${number.format(answer.records)} records were copied to ${to.value}.${answer.warning ? ` But ${answer.warning}.` : ''}`);
-    }, toLabel, sinceLabel, withLabel, element('button', {}, 'Copy records')),
-    form(async () => {
-      if (confirm(`Delete the records of ${topic} before ${inUtc(before.value)}?`)) {
-        showCommand('topic', 'trim', topic, `--before=${inUtc(before.value)}`);
-        const answer = await change('trim', { topic, before: before.value });
-        say(`${number.format(answer.records)} records were deleted.`);
-      }
-    }, beforeLabel, element('button', { class: 'alarm' }, 'Delete records')));
-}
-
-const TABS = [['', 'Records'], ['charts', 'Charts'], ['partitions', 'Partitions'], ['settings', 'Settings']];
+const TABS = [['', 'Records'], ['clients', 'Clients'], ['charts', 'Charts'], ['partitions', 'Partitions'],
+  ['settings', 'Settings'], ['actions', 'Actions']];
 
 export async function showTopic(topic, tab) {
   const section = element('section');
-  main.replaceChildren(element('h1', {}, topic),
-    element('nav', { class: 'tabs', 'aria-label': 'Parts of the topic' }, ...TABS.map(([name, title]) => element('a', {
-      href: `#/topic/${encodeURIComponent(topic)}${name && `/${name}`}`,
-      'aria-current': name === tab && 'page',
-    }, title))), section);
+  const summary = topicFacts(topic);
+  main.replaceChildren(title(topic, { parent: ['Topics', '#/topics'] }), summary.node,
+    element('nav', { class: 'tabs', 'aria-label': 'Parts of the topic' }, ...TABS.map(([name, text]) =>
+      element('a', { href: address('topic', topic, { tab: name }), 'aria-current': name === tab && 'page' }, text))), section);
+  main.querySelector('.tabs [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+  showCommand('topic', 'describe', operand(topic));
   switch (tab) {
+    case 'clients':
+      return showClients(topic, section);
     case 'charts':
       return section.append(charts('Traffic', OF_TOPIC.map((chart) => ({ ...chart, subject: topic }))));
     case 'partitions':
       return showPartitions(topic, section);
     case 'settings':
-      showWork(topic, main.appendChild(element('section')));
-      main.append(button('Delete this topic', () => deleteTopic(topic), { class: 'alarm' }));
-      return showSettings({ topic }, section);
+      return showSettings({ topic }, section, summary.load);
+    case 'actions':
+      return showActions(topic, section, summary.load);
     default:
       return showRecords(topic, section);
   }
 }
 
-async function deleteTopic(topic) {
-  const [{ finalBecause }] = await all('deletion');
-  if (confirm(`Delete topic ${topic} with all its records?${finalBecause ? ` It cannot be undeleted: ${finalBecause}.` : ''}`)) {
-    showCommand('topic', 'delete', topic);
-    await change('delete-topic', { topic });
-    location.hash = '#/topics';
-  }
+function cleanup(settings) {
+  const value = (name) => settings.find((line) => line.name === name)?.value ?? '';
+  const ms = Number(value('retention.ms'));
+  return [
+    value('cleanup.policy').includes('compact') && 'compacted',
+    value('cleanup.policy').includes('delete') && (ms < 0 ? 'unlimited' : duration(ms)),
+  ].filter(Boolean).join(', ') || 'unlimited';
+}
+
+/** The line below the title. It leaves out what the user may not see, and the tabs say why. */
+function topicFacts(topic) {
+  const { node, set } = facts('Partitions', 'Replicas', 'Records', 'Size', 'Records/s', 'Retention', 'Schemas', 'Mirror', 'Table', 'Masked');
+  const state = (line) => badge(line.state, line.problem ? 'alarm' : '');
+  const parts = {
+    topic: ([line, { masked }]) => {
+      set('Partitions', number.format(line.partitions), ...(line.offline ? [' ', badge(`${line.offline} offline`, 'alarm')] : []));
+      set('Replicas', number.format(line.replicas));
+      set('Records', recordsOf(line));
+      set('Size', ...(line.bytes < 0 && !line.storeBytes ? [] : [sizeOf(line)]));
+      set('Records/s', ...(line.recordsIn > 0 ? [compact.format(line.recordsIn)] : []));
+      set('Masked', ...joined(masked));
+    },
+    settings: (settings) => set('Retention', cleanup(settings)),
+    'topic-subjects': (subjects) => set('Schemas', ...joined(subjects.map((line) => link('schema', line.subject)))),
+    mirrors: (found) => set('Mirror', ...found.filter((line) => line.topic === topic).flatMap((line) =>
+      [element('a', { href: `#/mirrors?q=${topic}` }, line.mirror), ' ', state(line)])),
+    tables: (found) => set('Table', ...found.filter((line) => line.topic === topic && line.state !== 'detached').flatMap((line) =>
+      [element('a', { href: `#/tables?q=${topic}` }, line.table), ' ', state(line)])),
+  };
+  const load = () => Promise.allSettled(Object.entries(parts).map(async ([path, show]) => show(await all(path, { topic }))));
+  load();
+  return { node, load };
 }
 
 async function showPartitions(topic, section) {
-  const list = table('Partitions', [
-    ['Partition', (line) => number.format(line.partition), 'number'],
-    ['Leader', (line) => (line.leader < 0 ? 'none' : String(line.leader)), 'number'],
+  const brokers = (text) => text.slice(1, -1).split(', ').filter(Boolean);
+  const inSync = (line) => element('span', {}, line.inSync.slice(1, -1),
+    ...(brokers(line.inSync).length < brokers(line.replicas).length ? [' ', badge('under-replicated', 'warning')] : []));
+  const partitions = list('Partitions', [
+    ['Partition', (line) => link('topic', topic, { partition: line.partition }, String(line.partition)), 'number ascending', (line) => line.partition],
+    ['Leader', (line) => (line.leader < 0 ? badge('none', 'alarm') : link('node', line.leader)), 'number ascending', (line) => line.leader],
     ['Replicas', (line) => line.replicas.slice(1, -1)],
-    ['In sync', (line) => line.inSync.slice(1, -1)],
+    ['In sync', inSync],
     ['First offset', (line) => orUnknown(line.start), 'number'],
-    ['End offset', (line) => orUnknown(line.end), 'number'],
-    ['Size on disk', (line) => orUnknown(line.bytes, size), 'number'],
-  ]);
-  const load = async () => list.replace(await all('partitions', { topic }));
-  section.replaceChildren(element('h2', {}, 'Partitions'), list.node, moves(load, topic));
+    ['End offset', (line) => orUnknown(line.end), 'number', (line) => line.end],
+    ['Size', sizeOf, 'number', (line) => line.bytes + line.storeBytes],
+  ], { id: 'partitions', text: (line) => String(line.partition), sort: 'Partition' });
+  const load = async () => partitions.show(await all('partitions', { topic }));
+  section.replaceChildren(element('h2', {}, 'Partitions'), partitions.node, moves(load, topic));
   await load();
 }

@@ -1,46 +1,48 @@
 // The list of topics.
+import { address } from './address.js';
 import { all, change } from './api.js';
-import { MAX_ROWS, button, element, field, form, main, number, orUnknown, showCommand, size, table } from './dom.js';
+import { matching, operand, showCommand } from './command.js';
+import { badge, button, element, link, main, orDash, orUnknown, title } from './dom.js';
+import { compact, number, size, utc } from './format.js';
+import { list } from './list.js';
+
+const totalBytes = (line) => (line.bytes < 0 ? line.bytes : line.bytes + line.storeBytes);
+
+/** The size of a topic or a partition: all replicas, and what tiering has put into the object store. */
+export function sizeOf(line) {
+  if (!line.storeBytes) {
+    return orUnknown(line.bytes, size);
+  }
+  const stored = `${size(line.storeBytes)} in the object store`;
+  return line.bytes < 0 ? stored
+    : element('span', { title: `${size(line.bytes)} on disks, ${stored}` }, badge('tiered'), ` ${size(totalBytes(line))}`);
+}
+
+export const recordsOf = (line) => (line.offline ? 'at least ' : '') + number.format(line.records);
 
 export async function showTopics() {
-  showCommand('topic', 'list', '--sizes');
-  const [findLabel, find] = field('Name contains', { type: 'search', autocomplete: 'off' });
-  const [internalLabel, internal] = field('include internal topics', { type: 'checkbox' }, 'check');
-  const list = table('Topics', [
-    ['Topic', (line) => element('a', { href: `#/topic/${encodeURIComponent(line.topic)}` }, line.topic)],
-    ['Partitions', (line) => number.format(line.partitions), 'number'],
-    ['Replicas', (line) => number.format(line.replicas), 'number'],
-    ['Records', (line) => (line.offline ? 'at least ' : '') + number.format(line.records), 'number'],
-    ['Size on disk', (line) => orUnknown(line.bytes, size), 'number'],
-  ]);
-  const more = element('p', { class: 'quiet' });
-  const [nameLabel, name] = field('New topic', { required: true, autocomplete: 'off' });
-  const [countLabel, count] = field('Partitions', { type: 'number', min: 1, value: 1 });
+  const topics = list('Topics', [
+    ['Topic', (line) => element('span', {}, link('topic', line.topic), ...(line.offline ? [' ', badge(`${line.offline} offline`, 'alarm')] : [])),
+      'name', (line) => line.topic],
+    ['Partitions', (line) => number.format(line.partitions), 'number', (line) => line.partitions],
+    ['Replicas', (line) => number.format(line.replicas), 'number minor', (line) => line.replicas],
+    ['Records', recordsOf, 'number', (line) => line.records],
+    ['Size', sizeOf, 'number', totalBytes],
+    ['Records/s', (line) => orDash(line.recordsIn, compact.format), 'number', (line) => line.recordsIn],
+    ['In/s', (line) => orDash(line.bytesIn, size), 'number minor', (line) => line.bytesIn],
+    ['Out/s', (line) => orDash(line.bytesOut, size), 'number minor', (line) => line.bytesOut],
+  ], {
+    text: (line) => line.topic,
+    sort: 'Topic',
+    empty: 'There are no topics.',
+    filters: [['internal', 'include internal topics', (line, isChecked) => isChecked || !line.isInternal]],
+    onChange: (text, checked) => showCommand('topic', 'list', ...matching(text), '--sizes', ...(checked.size ? ['--internal'] : [])),
+  });
   const deleted = element('section');
-  main.replaceChildren(element('h1', {}, 'Topics'),
-    element('div', { role: 'search' }, element('form', { onsubmit: (event) => event.preventDefault() }, findLabel, internalLabel)),
-    list.node, more,
-    form(async () => {
-      showCommand('topic', 'create', name.value, '-p', count.value);
-      await change('create-topic', { topic: name.value, partitions: count.value });
-      location.hash = `#/topic/${encodeURIComponent(name.value)}`;
-    }, nameLabel, countLabel, element('button', {}, 'Create')),
-    deleted);
-  const topics = await all('topics');
-  const show = () => {
-    const text = find.value.toLowerCase();
-    const found = topics.filter((line) =>
-      (internal.checked || !line.isInternal) && line.topic.toLowerCase().includes(text));
-    list.clear();
-    found.slice(0, MAX_ROWS).forEach(list.add);
-    more.textContent = found.length > MAX_ROWS
-      ? `${number.format(found.length - MAX_ROWS)} more topics match.`
-      : found.length ? '' : text ? 'There is no such topic.' : 'There are no topics.';
-  };
-  find.addEventListener('input', show);
-  internal.addEventListener('change', show);
-  show();
-  await showDeleted(deleted, topics);
+  main.replaceChildren(title('Topics', { actions: [element('a', { class: 'button', href: '#/new-topic' }, 'New topic')] }), topics.node, deleted);
+  const found = await topics.load(all('topics'), async () =>
+    (await all('names', { of: 'topics' })).map(({ name, isInternal }) => ({ topic: name, isInternal })));
+  await showDeleted(deleted, found);
 }
 
 /** The topics that can be undeleted, if there are any. */
@@ -49,25 +51,24 @@ async function showDeleted(section, topics) {
   if (!lines.length) {
     return;
   }
-  const time = (ms) => new Date(ms).toLocaleString();
-  const list = table('Deleted topics', [
-    ['Topic', (line) => line.topic],
+  const minute = (ms) => utc(ms).slice(0, 16);
+  const deleted = list('Deleted topics', [
+    ['Topic', (line) => line.topic, 'name', (line) => line.topic],
     ['Partitions', (line) => number.format(line.partitions), 'number'],
-    ['Deleted', (line) => time(line.deletedMs)],
-    ['Kept until', (line) => time(line.expiresMs)],
+    ['Deleted (UTC)', (line) => minute(line.deletedMs), 'number', (line) => line.deletedMs],
+    ['Kept until', (line) => minute(line.expiresMs), 'number'],
     ['', (line) => button('Undelete', () => undelete(line, topics), { 'aria-label': `Undelete ${line.topic}` })],
-  ]);
-  lines.slice(0, MAX_ROWS).forEach(list.add);
-  section.replaceChildren(element('h2', {}, 'Deleted topics'), list.node,
-    element('p', { class: 'quiet' }, lines.length > MAX_ROWS ? `${number.format(lines.length - MAX_ROWS)} older ones are not shown.` : ''));
+  ], { id: 'deleted', text: (line) => line.topic, sort: 'Deleted (UTC)' });
+  deleted.show(lines);
+  section.replaceChildren(element('h2', {}, 'Deleted topics'), deleted.node);
 }
 
 async function undelete(line, topics) {
   const name = topics.some((other) => other.topic === line.topic)
     ? prompt(`Another topic has the name ${line.topic}. Undelete as:`, `${line.topic}-restored`) : line.topic;
   if (name) {
-    showCommand('topic', 'undelete', line.topic, '--id', line.id, ...(name === line.topic ? [] : ['--as', name]));
+    showCommand('topic', 'undelete', operand(line.topic), `--id=${line.id}`, ...(name === line.topic ? [] : [`--as=${name}`]));
     await change('undelete-topic', { id: line.id, as: name });
-    location.hash = `#/topic/${encodeURIComponent(name)}`;
+    location.hash = address('topic', name);
   }
 }

@@ -3,23 +3,18 @@ package io.millrace.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.millrace.formats.ClusterRegistry;
-import io.millrace.http.Authenticator;
-import io.millrace.http.Target;
-import io.millrace.rest.UserClients;
+import io.millrace.client.Topic;
+import io.millrace.client.Transactions;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.test.TestBroker;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -32,49 +27,8 @@ import org.junit.jupiter.api.parallel.Resources;
 /// The console's requests for data, as a user makes them.
 @Timeout(300)
 final class DataTest {
-  private static final Authenticator.Identity ANYONE =
-      new Authenticator.Identity() {
-        @Override
-        public Optional<String> user() {
-          return Optional.empty();
-        }
-
-        @Override
-        public Set<String> groups() {
-          return Set.of();
-        }
-
-        @Override
-        public boolean isValid() {
-          return true;
-        }
-
-        @Override
-        public Authenticator.Tunnel tunnel(String address) {
-          throw new UnsupportedOperationException();
-        }
-      };
-
   @AutoClose private final TestBroker broker = TestBroker.start();
-
-  private final UserClients clients =
-      new UserClients((_, _, _) -> broker.client(), ClusterRegistry::of);
-
-  /// @param call a method, a space, and what follows `api/`
-  @CanIgnoreReturnValue
-  private String call(String call, String body) throws IOException, InterruptedException {
-    Target target = Target.parse("/" + call.split(" ", 2)[1]);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (UserClients.Lease lease = clients.lease(ANYONE, "here")) {
-      if (call.startsWith("GET")) {
-        Data.read(target.head(), lease, Parameters.of(target), new Lines(out));
-      } else {
-        Data.change(
-            target.head(), lease, Parameters.of(target), body.replace('\'', '"'), new Lines(out));
-      }
-    }
-    return out.toString(UTF_8).replace('"', '\'');
-  }
+  private final Visitor visitor = new Visitor(broker);
 
   @Test
   @ResourceLock(Resources.TIME_ZONE)
@@ -83,19 +37,20 @@ final class DataTest {
     TimeZone.setDefault(TimeZone.getTimeZone("America/New_York"));
     try {
       String day = LocalDate.now(ZoneOffset.UTC).minusDays(1) + "T";
-      call("POST create-topic?topic=t", "");
-      call("POST create-topic?topic=copy", "");
+      visitor.call("POST create-topic?topic=t", "");
+      visitor.call("POST create-topic?topic=copy", "");
       for (int hour = 10; hour < 20; hour++) {
-        call("POST send?topic=t", "{'value':'v','time':'" + day + hour + ":00'}");
+        visitor.call("POST send?topic=t", "{'value':'v','time':'" + day + hour + ":00'}");
       }
       String time = day + "11:30";
-      assertThat(call("POST page?topic=t&before=" + time, ""))
+      assertThat(visitor.call("POST page?topic=t&before=" + time, ""))
           .contains("'total':2,", "'timeMs':" + Instant.parse(day + "10:00:00Z").toEpochMilli());
-      assertThat(call("GET records?topic=t&from=" + time, "")).contains("'seen':8,");
-      assertThat(call("POST copy?topic=t&to=copy&from=" + time, "")).contains("'records':8");
-      call("POST seek?group=g&topic=t&to=" + time, "");
+      assertThat(visitor.call("GET records?topic=t&from=" + time, "")).contains("'seen':8,");
+      assertThat(visitor.call("POST copy?topic=t&to=copy&from=" + time, ""))
+          .contains("'records':8");
+      visitor.call("POST seek?group=g&topic=t&to=" + time, "");
       assertThat(broker.client().admin().groups().offsets("g")).containsValue(2L);
-      assertThat(call("POST trim?topic=t&before=" + time, "")).contains("'records':2}");
+      assertThat(visitor.call("POST trim?topic=t&before=" + time, "")).contains("'records':2}");
     } finally {
       TimeZone.setDefault(before);
     }
@@ -103,20 +58,65 @@ final class DataTest {
 
   @Test
   void aKeyIsFoundAsItIsShown() throws Exception {
-    call("POST create-topic?topic=t", "");
-    call(
+    visitor.call("POST create-topic?topic=t", "");
+    visitor.call(
         "POST add-schema?subject=t-key",
         "{'schema':'[\\'string\\',{\\'type\\':\\'array\\',\\'items\\':\\'int\\'}]'}");
-    call("POST add-schema?subject=text", "{'schema':'\\'string\\''}");
-    call("POST send?topic=t", "{'key':{'array':[1,2]},'keySchema':1,'value':0}");
-    call("POST send?topic=t", "{'key':'ann','keySchema':2,'value':1}");
-    call("POST send?topic=t", "{'key':'bob','value':2}");
+    visitor.call("POST add-schema?subject=text", "{'schema':'\\'string\\''}");
+    visitor.call("POST send?topic=t", "{'key':{'array':[1,2]},'keySchema':1,'value':0}");
+    visitor.call("POST send?topic=t", "{'key':'ann','keySchema':2,'value':1}");
+    visitor.call("POST send?topic=t", "{'key':'bob','value':2}");
     Map<String, Integer> offsets =
         Map.of("{\"array\": [1, 2]}", 0, "ann", 1, "\"ann\"", 1, "bob", 2);
     for (Map.Entry<String, Integer> each : new TreeMap<>(offsets).entrySet()) {
-      assertThat(call("GET newest?topic=t&key=" + URLEncoder.encode(each.getKey(), UTF_8), ""))
+      assertThat(
+              visitor.call("GET newest?topic=t&key=" + URLEncoder.encode(each.getKey(), UTF_8), ""))
           .contains("'offset':" + each.getValue());
     }
+  }
+
+  @Test
+  void aResetUsesTheOffsetsOfItsPreview() throws Exception {
+    visitor.call("POST create-topic?topic=t&partitions=2", "retention.ms = 1d\n");
+    assertThat(visitor.call("GET settings?topic=t", ""))
+        .contains("'retention.ms','value':'86400000'");
+    visitor.call("POST send?topic=t", "{'value':0,'partition':1}");
+    String preview = visitor.call("GET seek-preview?group=g&topic=t&partition=1&to=end", "");
+    assertThat(preview).isEqualTo("{'topic':'t','partition':1,'now':-1,'then':1}\n");
+    assertThat(broker.client().admin().groups().offsets("g")).isEmpty();
+
+    visitor.call("POST send?topic=t", "{'value':1,'partition':1}");
+    visitor.call("POST seek?group=g&previewed=yes", preview.strip());
+
+    assertThat(broker.client().admin().groups().offsets("g"))
+        .isEqualTo(Map.of(new TopicPartition("t", 1), 1L));
+  }
+
+  @Test
+  void aTopicHasItsOwnSubjectsAndNotThoseOfALongerName() throws Exception {
+    for (String subject : List.of("t-key", "t-shop.Order", "t-eu-value", "u-value")) {
+      visitor.call("POST add-schema?subject=" + subject, "{'schema':'\\'int\\''}");
+    }
+    assertThat(visitor.call("GET topic-subjects?topic=t", "").lines())
+        .extracting(line -> line.split("'", -1)[3])
+        .containsExactly("t-key", "t-shop.Order");
+  }
+
+  /// The record at a committed offset may be a transaction's marker, or compacted.
+  @Test
+  void aPageFromAnOffsetBeginsWithTheNextRecord() throws Exception {
+    try (Transactions transactions = broker.client().transactions("app")) {
+      Topic<String, String> topic = broker.client().topic("t");
+      for (String value : List.of("first", "second")) {
+        transactions.run(transaction -> transaction.send(topic, "k", value).join());
+      }
+    }
+    broker.client().topic("t").send("k", "third");
+    String page;
+    do {
+      page = visitor.call("GET page-at?topic=t&partition=0&at=1", "");
+    } while (!page.contains("third"));
+    assertThat(page).startsWith("{'partition':0,'offset':2,").doesNotContain("first");
   }
 
   @Test

@@ -5,16 +5,71 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.Client;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.record.NewRecord;
+import io.millrace.ops.lag.GroupCensus;
 import io.millrace.ops.lag.GroupLags;
 import io.millrace.ops.lag.LagSample;
+import io.millrace.ops.offset.GroupPosition;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.test.TestBroker;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class GroupPagesTest {
+  /// The oracle asks for each group on its own. There are more groups than one request names.
+  @Test
+  @Tag("slow")
+  void theListAgreesWithThePagesOfItsGroups() throws Exception {
+    try (TestBroker cluster = TestBroker.start()) {
+      Client client = cluster.client();
+      client.admin().topics().create(NewTopic.of("a").withPartitions(2));
+      client.admin().topics().create(NewTopic.of("b"));
+      List<TopicPartition> partitions =
+          List.of(
+              new TopicPartition("a", 0), new TopicPartition("a", 1), new TopicPartition("b", 0));
+      for (int i = 0; i < 60; i++) {
+        TopicPartition to = partitions.get(i % 3);
+        var _ = client.topic(to.topic()).post(NewRecord.of("k", "v").withPartition(to.partition()));
+      }
+      client.flush();
+      SplittableRandom random = new SplittableRandom(1);
+      for (int i = 0; i < 520; i++) {
+        Map<TopicPartition, Long> offsets = new TreeMap<>();
+        for (int k = 0; k < 2; k++) {
+          offsets.put(partitions.get(random.nextInt(3)), random.nextLong(21));
+        }
+        new GroupPosition(client.admin(), "group-" + i, i % 100 == 0).seek(offsets);
+      }
+      GroupLags oracle = new GroupLags(client);
+      List<GroupCensus.Row> rows = GroupCensus.of(client);
+      assertThat(rows).extracting(GroupCensus.Row::group).isEqualTo(client.admin().groups().list());
+      for (GroupCensus.Row row : rows) {
+        assertThat(row.total().records())
+            .as("%s", row)
+            .isNotNegative()
+            .isEqualTo(oracle.total(row.group()).records());
+        assertThat(row.members()).as("%s", row).isZero();
+      }
+      assertThat(GroupCensus.ofTopic(client, "b"))
+          .extracting(row -> row.group().id() + " " + row.total().records())
+          .isEqualTo(
+              rows.stream()
+                  .filter(row -> row.topics().containsKey("b"))
+                  .map(
+                      row ->
+                          row.group().id()
+                              + " "
+                              + Objects.requireNonNull(row.topics().get("b")).records())
+                  .toList());
+    }
+  }
+
   @Test
   void aPartitionWithoutALeaderMakesTheLagUnknown() throws Exception {
     try (TestBroker cluster = TestBroker.start(2, Map.of("default.replication.factor", "1"))) {

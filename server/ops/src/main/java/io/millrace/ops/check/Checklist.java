@@ -13,7 +13,7 @@ public final class Checklist {
   static final int REDUNDANCY = 3;
 
   /// The same as in the alert for an old backup.
-  private static final Duration MAX_BACKUP_AGE = Duration.ofMinutes(10);
+  public static final Duration MAX_BACKUP_AGE = Duration.ofMinutes(10);
 
   private Checklist() {}
 

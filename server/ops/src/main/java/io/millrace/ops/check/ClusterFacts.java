@@ -43,9 +43,16 @@ public record ClusterFacts(
       long totalBytes,
       long usableBytes,
       String problem,
-      Map<String, Integer> replicas) {}
+      Map<String, Integer> replicas) {
+    static final String OFFLINE = "offline";
 
-  /// A topic, with the settings that the checks need.
+    /// Whether it has failed. One that is only full or hangs stays online.
+    public boolean isOffline() {
+      return problem.startsWith(OFFLINE);
+    }
+  }
+
+  /// A topic, with its partitions in order, and the settings that the checks need.
   public record Topic(
       String name,
       boolean isInternal,

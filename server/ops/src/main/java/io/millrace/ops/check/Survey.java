@@ -26,7 +26,7 @@ import java.util.stream.Gatherers;
 /// Asks a cluster for its [ClusterFacts], and changes nothing. It sends two requests to each
 /// broker, and at most twenty others, however many topics there are.
 public final class Survey {
-  static final String MIN_ISR = "min.insync.replicas";
+  public static final String MIN_ISR = "min.insync.replicas";
   static final String UNCLEAN_ELECTION = "unclean.leader.election.enable";
   static final String DURABILITY = "durability";
 
@@ -42,11 +42,6 @@ public final class Survey {
   private static final String SCHEMAS = "_schemas";
 
   private final ClusterOperations cluster;
-
-  @FunctionalInterface
-  private interface Question<T> {
-    T ask() throws IOException;
-  }
 
   private Survey(ClusterOperations cluster) {
     this.cluster = cluster;
@@ -73,9 +68,9 @@ public final class Survey {
         cluster.hasBalancer() || brokers.stream().anyMatch(Survey::hasDurability),
         brokers,
         down(brokers, topics),
-        ask("the quorum", this::voters),
+        Seen.ask("the quorum", this::voters),
         topics,
-        ask("the store", () -> cluster.backup().describe(TIMEOUT)));
+        Seen.ask("the store", () -> cluster.backup().describe(TIMEOUT)));
   }
 
   /// Tells the versions of Millrace without a balancer from Kafka.
@@ -88,7 +83,7 @@ public final class Survey {
     Set<Integer> down = new TreeSet<>();
     topics.forEach(topic -> topic.partitions().forEach(each -> down.addAll(each.replicas())));
     // Kafka 3 lists no fenced brokers. There, only those with replicas are missed.
-    if (ask("the brokers", cluster::cluster)
+    if (Seen.ask("the brokers", cluster::cluster)
         instanceof Seen.Known<DescribeClusterResponse>(var all)) {
       all.brokers().forEach(each -> down.add(each.brokerId()));
     }
@@ -107,8 +102,8 @@ public final class Survey {
     return new Broker(
         broker.nodeId(),
         broker.rack(),
-        ask("settings", () -> values(cluster.brokerSettings(broker.nodeId(), address))),
-        ask("log directories", () -> directories(cluster.logDirectories(address, TIMEOUT))));
+        Seen.ask("settings", () -> values(cluster.brokerSettings(broker.nodeId(), address))),
+        Seen.ask("log directories", () -> directories(cluster.logDirectories(address, TIMEOUT))));
   }
 
   private static List<Directory> directories(DescribeLogDirsResponse response) throws IOException {
@@ -123,7 +118,9 @@ public final class Survey {
               directory.logDir(),
               directory.totalBytes(),
               directory.usableBytes(),
-              error == ErrorCode.NONE ? directory.impairment() : "offline (" + error + ")",
+              error == ErrorCode.NONE
+                  ? directory.impairment()
+                  : Directory.OFFLINE + " (" + error + ")",
               replicas));
     }
     return directories;
@@ -143,6 +140,7 @@ public final class Survey {
                     name,
                     topic.isInternal() || name.equals(SCHEMAS),
                     topic.partitions().stream()
+                        .sorted(Comparator.comparingInt(each -> each.partitionIndex()))
                         .map(
                             each ->
                                 new Partition(
@@ -164,10 +162,10 @@ public final class Survey {
       try {
         for (var result :
             cluster.topicSettings(List.of(MIN_ISR, UNCLEAN_ELECTION, DURABILITY), batch)) {
-          settings.put(result.resourceName(), ask("settings", () -> values(result)));
+          settings.put(result.resourceName(), Seen.ask("settings", () -> values(result)));
         }
       } catch (IOException e) {
-        batch.forEach(topic -> settings.put(topic, unknown("settings", e)));
+        batch.forEach(topic -> settings.put(topic, Seen.failed("settings", e)));
       }
     }
     return settings;
@@ -191,17 +189,5 @@ public final class Survey {
     if (errorCode != ErrorCode.NONE.code()) {
       throw new IOException(ErrorCode.forCode(errorCode).toString());
     }
-  }
-
-  private static <T> Seen<T> ask(String what, Question<T> question) {
-    try {
-      return new Seen.Known<>(question.ask());
-    } catch (IOException e) {
-      return unknown(what, e);
-    }
-  }
-
-  private static <T> Seen<T> unknown(String what, IOException failure) {
-    return new Seen.Unknown<>("cannot describe %s (%s)".formatted(what, failure.getMessage()));
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.ops.lag;
 import io.millrace.client.Client;
 import io.millrace.client.admin.GroupDescription;
 import io.millrace.client.admin.GroupHistory;
+import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.RecordStream;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.coordinator.group.context.Rebalances;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// The lag of a consumer group, and its cause.
 public record LagReport(
@@ -32,11 +34,10 @@ public record LagReport(
 
   /// Observes a group for a second, or for longer if it has members and commits nothing in that
   /// time.
-  public static LagReport of(Client client, String id) throws InterruptedException {
-    return of(client, id, LagSample.of(client, id));
-  }
-
-  public static LagReport of(Client client, String id, LagSample earlier)
+  ///
+  /// @param showsKeys whether the verdict may quote the keys of a topic
+  public static LagReport of(
+      Client client, String id, LagSample earlier, Predicate<String> showsKeys)
       throws InterruptedException {
     Thread.sleep(BETWEEN_SAMPLES.minus(earlier.age()));
     GroupDescription group = client.admin().groups().describe(id);
@@ -48,7 +49,14 @@ public record LagReport(
       now = LagSample.of(client, id);
       verdict = verdict(group, history, earlier, now);
     }
-    return new LagReport(group, earlier, now, withKeys(client, verdict, now));
+    try {
+      if (verdict.partition().filter(each -> showsKeys.test(each.topic())).isPresent()) {
+        verdict = withKeys(client, verdict, now);
+      }
+    } catch (ClientException.Refused e) {
+      // A user who may describe the group need not be allowed to read its topics.
+    }
+    return new LagReport(group, earlier, now, verdict);
   }
 
   /// Returns the member that a partition is assigned to.

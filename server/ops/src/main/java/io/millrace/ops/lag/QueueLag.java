@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The lag of a share group at one moment.
@@ -84,6 +85,39 @@ public record QueueLag(SortedMap<TopicPartition, Partition> partitions) {
     SortedMap<TopicPartition, Partition> kept = new TreeMap<>(partitions);
     kept.keySet().retainAll(some);
     return new QueueLag(kept);
+  }
+
+  /// Returns the lag without the keys of the records that hold up some topics.
+  public QueueLag withoutKeys(Predicate<String> topics) {
+    SortedMap<TopicPartition, Partition> shown = new TreeMap<>(partitions);
+    shown.replaceAll(
+        (name, each) ->
+            topics.test(name.topic())
+                ? new Partition(withoutKey(each.status), each.records, each.seconds)
+                : each);
+    return new QueueLag(shown);
+  }
+
+  private static QueueStatus withoutKey(QueueStatus status) {
+    QueueStatus.Blocker record = status.blocker();
+    return record == null
+        ? status
+        : new QueueStatus(
+            status.startOffset(),
+            status.lag(),
+            status.counts(),
+            status.expired(),
+            status.nextDue(),
+            status.fullLimit(),
+            status.problem(),
+            new QueueStatus.Blocker(
+                record.offset(),
+                null,
+                record.state(),
+                record.deliveryCount(),
+                record.memberId(),
+                record.until(),
+                record.recordsBehind()));
   }
 
   /// The unfinished records of the partitions whose lag is known.

@@ -46,8 +46,13 @@ public final class RedriveTally {
       return label;
     }
 
-    public String meaning() {
-      return meaning;
+    public String meaning(boolean isDryRun) {
+      return isDryRun
+          ? meaning
+              .replace("delivered", "would be delivered")
+              .replace("are produced", "would be produced")
+              .replace("NOT redriven", "would NOT be redriven")
+          : meaning;
     }
 
     /// Whether a record that the user asked for does not reach the group.

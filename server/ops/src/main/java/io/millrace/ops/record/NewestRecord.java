@@ -8,10 +8,9 @@ import io.millrace.schema.Decoded;
 import io.millrace.schema.Schemas;
 import io.millrace.schema.model.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the newest record of a key, for the commands, the console and HTTP alike. All given
@@ -42,16 +41,31 @@ public final class NewestRecord {
   public static Optional<StoredRecord<byte[], byte[]>> find(
       Client client, List<TopicPartition> partitions, String key, Keys keys, Progress progress)
       throws IOException {
-    byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+    return find(client, partitions, key, ByteFormat.auto, keys, progress);
+  }
+
+  /// The same for a key in a format. Only `auto` uses schemas.
+  ///
+  /// @throws IllegalArgumentException if the key is not in that format
+  public static Optional<StoredRecord<byte[], byte[]>> find(
+      Client client,
+      List<TopicPartition> partitions,
+      String key,
+      ByteFormat format,
+      Keys keys,
+      Progress progress)
+      throws IOException {
+    Predicate<byte[]> isWanted = format.matcher(key);
     String json = compact(key);
     NewestFirst.Search search =
         new NewestFirst.Search() {
           @Override
           public boolean matches(StoredRecord<byte[], byte[]> record) throws IOException {
-            if (Arrays.equals(record.key(), bytes)) {
+            byte[] bytes = record.key();
+            if (bytes != null && isWanted.test(bytes)) {
               return true;
             }
-            Decoded decoded = keys.decode(record);
+            Decoded decoded = format == ByteFormat.auto ? keys.decode(record) : null;
             return decoded != null && (decoded.json().equals(json) || decoded.text().equals(key));
           }
 

@@ -1,0 +1,150 @@
+package io.millrace.ops.cluster;
+
+import io.millrace.client.Client;
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.cluster.Node;
+import io.millrace.client.internal.access.Machinery;
+import io.millrace.connection.UnsupportedApiException;
+import io.millrace.connection.VersionedRequest;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DescribeActivityRequest;
+import io.millrace.protocol.message.DescribeActivityResponse;
+import io.millrace.protocol.message.DescribeActivityResponse.GroupActivity;
+import io.millrace.protocol.message.DescribeActivityResponse.ListenerCertificate;
+import io.millrace.protocol.message.DescribeActivityResponse.RecentProducer;
+import io.millrace.protocol.message.DescribeActivityResponse.TopicActivity;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// What topics and groups have lately done, merged over all brokers. Apache Kafka does not tell.
+///
+/// @param topics without those that are idle
+/// @param groups without those that have no offsets
+/// @param certificates by broker
+/// @param silent why brokers have not responded
+/// @param gaps all reasons for which rates and groups may be missing, these among them
+/// @param hasRates whether any broker has rates
+public record ClusterActivity(
+    SortedMap<String, TopicActivity> topics,
+    SortedMap<String, GroupActivity> groups,
+    SortedMap<Integer, List<ListenerCertificate>> certificates,
+    List<String> silent,
+    List<String> gaps,
+    boolean hasRates) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /// Returns the activity of all topics and groups.
+  public static ClusterActivity of(Client client) {
+    return of(client, "");
+  }
+
+  /// Returns the activity of one topic, with its producers.
+  public static ClusterActivity of(Client client, String topic) {
+    Cluster cluster = Machinery.of(client);
+    var request = DescribeActivityRequest.builder().topic(topic).build();
+    SortedMap<Integer, DescribeActivityResponse> responses = new TreeMap<>();
+    List<String> gaps = new ArrayList<>();
+    for (Node node : cluster.nodes()) {
+      try {
+        var response =
+            (DescribeActivityResponse)
+                cluster.once(
+                    node.endpoint(),
+                    VersionedRequest.of(ApiKey.DESCRIBE_ACTIVITY, 0, request),
+                    client.in(TIMEOUT));
+        ClusterOperations.check(response.errorCode(), null);
+        responses.put(node.id(), response);
+      } catch (UnsupportedApiException e) {
+        gaps.add("broker " + node.id() + " runs Kafka, or an earlier version of Millrace");
+      } catch (IOException e) {
+        gaps.add("broker " + node.id() + " does not respond");
+      }
+    }
+    return merge(responses, gaps);
+  }
+
+  /// Merges the responses of brokers, which are given by ID.
+  ///
+  /// @param silent the reasons for which brokers have no response
+  public static ClusterActivity merge(
+      SortedMap<Integer, DescribeActivityResponse> responses, List<String> silent) {
+    SortedMap<String, TopicActivity> topics = new TreeMap<>();
+    SortedMap<String, GroupActivity> groups = new TreeMap<>();
+    SortedMap<Integer, List<ListenerCertificate>> certificates = new TreeMap<>();
+    List<String> gaps = new ArrayList<>(silent);
+    responses.forEach(
+        (broker, response) -> {
+          response.topics().forEach(each -> topics.merge(each.name(), each, ClusterActivity::sum));
+          response.groups().forEach(each -> groups.merge(each.name(), each, ClusterActivity::sum));
+          certificates.put(broker, response.certificates());
+          if (!response.isSampled()) {
+            gaps.add(
+                "broker %d takes no samples: it needs http.listeners and metrics.history.max.series"
+                    .formatted(broker));
+          } else if (response.isPartial()) {
+            gaps.add("broker " + broker + " has more groups than it samples in full");
+          }
+        });
+    boolean hasRates = responses.values().stream().anyMatch(DescribeActivityResponse::isSampled);
+    return new ClusterActivity(topics, groups, certificates, silent, gaps, hasRates);
+  }
+
+  /// Every broker knows the sizes in the store, so those do not add up.
+  private static TopicActivity sum(TopicActivity one, TopicActivity other) {
+    return TopicActivity.builder()
+        .name(one.name())
+        .bytesIn(one.bytesIn() + other.bytesIn())
+        .recordsIn(one.recordsIn() + other.recordsIn())
+        .bytesOut(one.bytesOut() + other.bytesOut())
+        .openTransactionMs(Math.max(one.openTransactionMs(), other.openTransactionMs()))
+        .storeBytes(one.storeBytes().isEmpty() ? other.storeBytes() : one.storeBytes())
+        .producers(producers(one, other))
+        .hasMoreProducers(one.hasMoreProducers() || other.hasMoreProducers())
+        .build();
+  }
+
+  private static List<RecentProducer> producers(TopicActivity one, TopicActivity other) {
+    Map<List<String>, RecentProducer> merged = new LinkedHashMap<>();
+    Stream.concat(one.producers().stream(), other.producers().stream())
+        .forEach(
+            each ->
+                merged.merge(
+                    List.of(each.user(), each.clientId(), each.host()),
+                    each,
+                    (first, second) ->
+                        first.toBuilder()
+                            .lastMs(Math.max(first.lastMs(), second.lastMs()))
+                            .records(first.records() + second.records())
+                            .build()));
+    return List.copyOf(merged.values());
+  }
+
+  /// The partitions of a share group have their state at several brokers.
+  private static GroupActivity sum(GroupActivity one, GroupActivity other) {
+    return GroupActivity.builder()
+        .name(one.name())
+        .lag(one.lag() + other.lag())
+        .lagMs(Math.max(one.lagMs(), other.lagMs()))
+        .recordsOut(Math.min(one.recordsOut(), other.recordsOut()))
+        .isGrowing(one.isGrowing() || other.isGrowing())
+        .isUnattended(one.isUnattended() || other.isUnattended())
+        .build();
+  }
+
+  /// Returns the activity of a topic, which is all zeros if it is idle.
+  public TopicActivity topic(String name) {
+    return topics.getOrDefault(name, TopicActivity.builder().name(name).build());
+  }
+
+  /// Returns the size of a tiered topic in the object store; 0 for other topics.
+  public long storeBytes(String topic) {
+    return topic(topic).storeBytes().stream().mapToLong(each -> each).sum();
+  }
+}

@@ -1,0 +1,101 @@
+package io.millrace.ops.lag;
+
+import io.millrace.client.Client;
+import io.millrace.client.admin.GroupSummary;
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.cluster.Node;
+import io.millrace.client.internal.access.Machinery;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// The members and the lag of all groups. It asks each broker about many groups at a time, so that
+/// thousands take few requests. What a broker refuses or does not answer is unknown.
+public final class GroupCensus {
+  /// The lag of a group in one topic.
+  ///
+  /// @param records [GroupLags#UNKNOWN] if it is unknown for any partition
+  /// @param seconds the age of the oldest unread record; unknown for share groups, and on Kafka
+  public record TopicLag(long records, long seconds) {
+    static final TopicLag NONE = new TopicLag(0, 0);
+    static final TopicLag UNKNOWN = new TopicLag(GroupLags.UNKNOWN, GroupLags.UNKNOWN);
+
+    TopicLag plus(TopicLag other) {
+      if (records < 0 || other.records < 0) {
+        return UNKNOWN;
+      }
+      boolean hasAge = seconds >= 0 && other.seconds >= 0;
+      return new TopicLag(
+          records + other.records, hasAge ? Math.max(seconds, other.seconds) : GroupLags.UNKNOWN);
+    }
+  }
+
+  /// A group.
+  ///
+  /// @param members [GroupLags#UNKNOWN] if they cannot be described
+  /// @param topics those in which it has offsets or assigned partitions
+  /// @param hasOffsets whether its offsets could be fetched
+  public record Row(
+      GroupSummary group, long members, SortedMap<String, TopicLag> topics, boolean hasOffsets) {
+    public TopicLag total() {
+      return hasOffsets
+          ? topics.values().stream().reduce(TopicLag.NONE, TopicLag::plus)
+          : TopicLag.UNKNOWN;
+    }
+  }
+
+  private GroupCensus() {}
+
+  /// Returns all groups that the user may describe, by ID.
+  public static List<Row> of(Client client) {
+    return rows(client, _ -> true);
+  }
+
+  /// Returns the groups that read a topic, with their lag there.
+  public static List<Row> ofTopic(Client client, String topic) {
+    return rows(client, topic::equals).stream().filter(row -> !row.topics.isEmpty()).toList();
+  }
+
+  private static List<Row> rows(Client client, Predicate<String> topics) {
+    Cluster cluster = Machinery.of(client);
+    SortedMap<String, GroupBatches.Found> groups = new TreeMap<>();
+    for (Node node : cluster.nodes()) {
+      new GroupBatches(cluster, node).all().forEach(each -> groups.put(each.summary.id(), each));
+    }
+    Set<BulkBacklogs.Place> places = new HashSet<>();
+    for (GroupBatches.Found group : groups.values()) {
+      group.offsets.keySet().removeIf(partition -> !topics.test(partition.topic()));
+      group.offsets.forEach(
+          (partition, offset) -> {
+            if (!group.queueLags.containsKey(partition)) {
+              places.add(new BulkBacklogs.Place(partition, offset));
+            }
+          });
+    }
+    Map<BulkBacklogs.Place, TopicLag> backlogs = BulkBacklogs.of(client, places);
+    return groups.values().stream().map(group -> row(group, topics, backlogs)).toList();
+  }
+
+  private static Row row(
+      GroupBatches.Found group,
+      Predicate<String> wanted,
+      Map<BulkBacklogs.Place, TopicLag> backlogs) {
+    SortedMap<String, TopicLag> topics = new TreeMap<>();
+    group.assigned.stream().filter(wanted).forEach(topic -> topics.put(topic, TopicLag.NONE));
+    group.offsets.forEach(
+        (partition, offset) -> {
+          Long unfinished = group.queueLags.get(partition);
+          TopicLag lag =
+              unfinished == null
+                  ? backlogs.getOrDefault(
+                      new BulkBacklogs.Place(partition, offset), TopicLag.UNKNOWN)
+                  : new TopicLag(unfinished, unfinished == 0 ? 0 : GroupLags.UNKNOWN);
+          topics.merge(partition.topic(), lag, TopicLag::plus);
+        });
+    return new Row(group.summary, group.members, topics, group.hasOffsets);
+  }
+}
