@@ -1,10 +1,9 @@
 // Moves a partition, and watches a broker fail. Arguments: the address of the console of broker 1 of
 // three, and the process id of broker 3. The topic `single` has one replica, on broker 2.
 import assert from 'node:assert/strict';
-import { browser, button, errors, fill, heading, link, open, openTopic, page, tab } from './browser.js';
+import { browser, button, errors, fill, heading, link, open, openTopic, page, row, tab } from './browser.js';
 
 const [address, third] = process.argv.slice(2);
-const row = (table, text) => page.getByRole('region', { name: table, exact: true }).getByRole('row').filter({ hasText: text }).waitFor();
 
 await page.goto(address);
 await page.getByText('3 of 3').waitFor();

@@ -1,7 +1,7 @@
 // Signs in over TLS, and acts as two users. Argument: the address of the console of an empty cluster
 // with an authorizer and the administrator `admin`.
 import assert from 'node:assert/strict';
-import { browser, button, cell, errors, fill, heading, link, message, open, page, signIn } from './browser.js';
+import { browser, button, cell, createTopic, errors, fill, heading, link, message, open, page, signIn } from './browser.js';
 
 const [address] = process.argv.slice(2);
 const alert = (text) => page.getByRole('alert').filter({ hasText: text }).waitFor();
@@ -18,9 +18,8 @@ assert.ok(secure && httpOnly);
 
 // The administrator lets ann read all topics but one.
 for (const topic of ['news', 'salaries']) {
-  await open('Topics');
-  await fill('New topic', topic);
-  await button('Create');
+  await createTopic(topic);
+  await button('Send a record');
   await fill('Value', `about ${topic}`);
   await button('Send');
   await message(`Sent to ${topic}-0@0.`);
@@ -47,12 +46,13 @@ await alert('Your ACLs do not allow this');
 await page.reload();
 await page.getByRole('banner').getByText('ann').waitFor();
 await open('Overview');
-await page.getByText('Nothing that your ACLs let you see needs attention.').waitFor();
+await page.locator('summary', { hasText: 'Not checked:' }).waitFor();
 await page.getByRole('figure').filter({ hasText: 'Produce latency' }).getByText('Your ACLs do not allow this').waitFor();
 await open('Topics');
 await page.getByRole('row').filter({ hasText: 'news' }).getByText('unknown').waitFor();
 await link('news');
 await cell('about news');
+await button('Send a record');
 await fill('Value', 'from ann');
 await button('Send');
 await message('Your ACLs do not allow this');

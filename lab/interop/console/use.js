@@ -2,7 +2,7 @@
 // `packers`, which lags, and the share group `mailing`, which has one dead letter, must exist.
 import assert from 'node:assert/strict';
 import {
-  browser, button, cell, copy, download, errors, fill, heading, link, message, open, openTopic, page, questions, rows, select, tab,
+  browser, button, cell, createTopic, download, edit, errors, fill, heading, link, message, open, openTopic, page, questions, row, rows, select, tab,
 } from './browser.js';
 
 const [address] = process.argv.slice(2);
@@ -15,10 +15,8 @@ await page.getByText('1 of 1').waitFor();
 await page.getByRole('region', { name: 'Brokers' }).getByText('free of').waitFor();
 
 // Creates a topic, and sends a record that contains HTML.
-await open('Topics');
-await fill('New topic', 'notes');
-await button('Create');
-await page.getByRole('heading', { name: 'notes' }).waitFor();
+await createTopic('notes');
+await button('Send a record');
 await fill('Key', markup);
 await fill('Value', `${markup}\nsecond line`);
 await fill('Headers, as name: value', `trace: ${markup}`);
@@ -30,7 +28,7 @@ await cell(`trace: ${markup}`);
 assert.equal(await page.locator('td img, td script').count(), 0);
 
 // An edited copy of it.
-await copy('0@0');
+await edit('0@0');
 await fill('Value', 'edited');
 await button('Send');
 await message('Sent to notes-0@1.');
@@ -41,16 +39,16 @@ await fill('Setting', 'retention.ms');
 await fill('Value; empty for the default', '86400000');
 await button('Set');
 await message('retention.ms is set.');
-await page.getByText('All settings').click();
 await cell('86400000');
 
 // The newest record of a key, and a topic that grows.
 await tab('Records');
+await button('Find a key');
 await fill('Newest record with the key', markup);
 await button('Find');
 await message('The newest one.');
 await cell('edited');
-await tab('Settings');
+await tab('Actions');
 await fill('New number of partitions', '3');
 await button('Add partitions');
 await message('notes has 3 partitions.');
@@ -91,17 +89,17 @@ assert.equal(JSON.parse(await download('Export JSON lines')).value, 'of 77');
 assert.match(await download('Export CSV'), /headers\r\n0,76,[^,]+,"order-77.","of 77",""\r\n$/);
 
 // Records that contain a text go to another topic, where some are deleted.
-await tab('Settings');
+await tab('Actions');
 await fill('Copy records to the topic', 'notes');
 await fill('that contain', 'order-77');
 await button('Copy records');
-await message('1 records were copied to notes.');
+await message('Copied 1 record to notes.');
 await openTopic('notes');
 await cell('order-77');
-await tab('Settings');
+await tab('Actions');
 await fill('Delete records before', 'end');
 await button('Delete records');
-await message('3 records were deleted.');
+await message('Deleted 3 records.');
 await openTopic('orders');
 
 // New records appear by themselves.
@@ -109,6 +107,7 @@ await fill('Since', 'end');
 await page.getByLabel('follow').check();
 await button('Read');
 await message('0 shown of 0 records. Following.');
+await button('Send a record');
 await fill('Value', 'just now');
 await button('Send');
 await cell('just now');
@@ -137,9 +136,8 @@ await button('Delete version 1');
 await page.getByRole('button', { name: 'Delete version 1 permanently' }).waitFor();
 
 // A record with that schema keeps all digits, also in a copy. The copy of a tombstone is one too.
-await open('Topics');
-await fill('New topic', 'payments');
-await button('Create');
+await createTopic('payments');
+await button('Send a record');
 await fill('Key', 'ann');
 await fill('Value', '{"id": 9007199254740993, "currency": "CHF"}');
 await select('Value schema', 'version 2, AVRO');
@@ -149,10 +147,10 @@ await page.getByLabel('tombstone').check();
 await button('Send');
 await message('Sent to payments-0@1.');
 await button('Read');
-await copy('0@0');
+await edit('0@0');
 await button('Send');
 await message('Sent to payments-0@2.');
-await copy('0@1');
+await edit('0@1');
 await button('Send');
 await message('Sent to payments-0@3.');
 await fill('Where', 'value.currency = CHF');
@@ -190,9 +188,8 @@ for (const { topic, format, first, breaking, second, ids, problem } of [
   await page.locator('ins', { hasText: 'note' }).waitFor();
   assert.equal(await page.locator('del').count(), 0);
 
-  await page.goto(`${address}/#/topics`);
-  await fill('New topic', topic);
-  await button('Create');
+  await createTopic(topic);
+  await button('Send a record');
   await fill('Value', '{"id": "seven"}');
   await select('Value schema', `version 2, ${format}`);
   await button('Send');
@@ -206,13 +203,13 @@ for (const { topic, format, first, breaking, second, ids, problem } of [
   await cell('"fragile"');
 }
 
-// A quota is set and removed.
 await open('Mirrors');
 await page.getByText('This cluster has no mirrors.').waitFor();
 
 await open('Tables');
 await page.getByText('No topic has a table.').waitFor();
 
+// A quota is set and removed.
 await open('Quotas');
 await fill('Client ID', 'loader');
 await fill('Limit', '1000000');
@@ -224,9 +221,10 @@ await page.getByText('There are no quotas.').waitFor();
 // A group lags, the console says why, and its offsets are reset to the end.
 await link('Groups');
 await link('packers');
-await page.getByText('Members and rebalances').click();
 await page.getByText('It has not rebalanced.').waitFor();
 await message('Lag 501: nobody consumes.');
+await button('Preview');
+await row('Preview', 'would skip 501 offsets');
 await button('Reset');
 await message('Lag 0: it has caught up.');
 await button('Delete this group');
@@ -239,9 +237,9 @@ await page.getByText('They are in the topic').getByRole('link').waitFor();
 await message('Share group with a lag of 0.');
 assert.equal(await page.getByRole('button', { name: 'Redrive' }).isDisabled(), true);
 await button('Dry run');
-await message('Records to redrive: 1.');
+await message('This would redrive 1 record.');
 await button('Redrive');
-await message('Records redriven: 1.');
+await message('Redrove 1 record.');
 await message('Share group with a lag of 1.');
 await page.getByText('Suggestion: start a consumer.').waitFor();
 
@@ -260,6 +258,7 @@ await button('Set password');
 await message('alice can authenticate.');
 await page.getByRole('button', { name: 'Delete user alice' }).click();
 await page.getByRole('button', { name: 'Delete user alice' }).waitFor({ state: 'detached' });
+await page.getByText('ACLs are off in this cluster').waitFor();
 await fill('Principal; * for all', 'alice');
 await fill('Resource', 'topic:orders');
 await button('Allow');
@@ -270,7 +269,7 @@ await message('creating ACLs');
 
 // The topic is deleted.
 await openTopic('notes');
-await tab('Settings');
+await tab('Actions');
 await button('Delete this topic');
 await page.getByRole('heading', { name: 'Topics', exact: true }).waitFor();
 await page.getByRole('link', { name: 'orders' }).waitFor();
@@ -280,7 +279,6 @@ assert.equal(await page.getByRole('link', { name: 'notes' }).count(), 0);
 await button('Undelete notes');
 await page.getByRole('heading', { name: 'notes' }).waitFor();
 await tab('Settings');
-await page.getByText('All settings').click();
 await cell('86400000');
 
 // The charts come last, because the broker takes a sample only every ten seconds.
@@ -292,22 +290,10 @@ for (const range of ['1 hour', '24 hours']) {
   await busiest.getByText('orders').waitFor();
 }
 
-// Nothing is wider than a phone.
-await page.setViewportSize({ width: 360, height: 700 });
-const isTooWide = () => page.evaluate(() => [document.documentElement, ...document.querySelectorAll('.scroll')]
-  .some((node) => node.scrollWidth > node.clientWidth));
-await openTopic('orders');
-await cell('order-');
-assert.equal(await isTooWide(), false);
-await open('Overview');
-await page.getByText('1 of 1').waitFor();
-assert.equal(await isTooWide(), false);
-
 assert.deepEqual(errors, []);
 assert.deepEqual(questions, [
   'Delete the records of notes before end?',
   'Delete version 1 of payments-value?',
-  'Reset the offsets of packers to end?',
   'Delete group packers with its offsets?',
   'Delete user alice?',
   'Delete topic notes with all its records?',

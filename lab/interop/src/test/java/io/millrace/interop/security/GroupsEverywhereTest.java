@@ -74,7 +74,7 @@ final class GroupsEverywhereTest {
       Pattern.compile(
           "rrorCode=(29|30|31|53|65)\\b|\\w+_AUTHORIZATION_FAILED|^40[13]|status=403|\"isRefused\":true|(?<=User:ann\\d) needs");
   private static final String QUERY =
-      "?topic=guarded&group=workers&subject=guarded-value&user=bob&operation=read&resource=topic:other&key=k&node=1&level=NONE&before=0&name=retention.ms&wait=0&limit=1&partition=0&partitions=3&kind=node";
+      "?topic=guarded&group=workers&subject=guarded-value&user=bob&operation=read&resource=topic:other&key=k&node=1&level=NONE&before=0&name=retention.ms&wait=0&limit=1&partition=0&partitions=3&kind=node&at=0&id=1";
 
   @AutoClose private final TestIssuer issuer = new TestIssuer();
   @AutoClose private final SecuredNodes nodes;
@@ -305,7 +305,7 @@ final class GroupsEverywhereTest {
     } else if (route.matches("\\w+ /(topics|queues)/.*")) {
       return ""; // These refuse parameters that they do not know.
     }
-    return QUERY + "&to=" + (route.endsWith("seek") ? "start" : "absent");
+    return QUERY + "&to=" + (route.contains("/seek") ? "start" : "absent");
   }
 
   private static String body(String route) {
@@ -339,6 +339,7 @@ final class GroupsEverywhereTest {
   private static final String UNGUARDED =
       """
     API_VERSIONS, SASL_HANDSHAKE, SASL_AUTHENTICATE, DESCRIBE_CALLER, DESCRIBE_CLUSTER,
+    DESCRIBE_ACTIVITY, DESCRIBE_MASK, GET /api/names, GET /api/topic-subjects,
     CREATE_DELEGATION_TOKEN, DESCRIBE_DELEGATION_TOKEN, EXPIRE_DELEGATION_TOKEN,
     RENEW_DELEGATION_TOKEN, LIST_DELETED_TOPICS, LIST_GROUPS, LIST_TRANSACTIONS,
     GET /api/deleted-topics, GET /api/deletion, GET /api/groups, GET /api/lacking, GET /api/nodes,

@@ -24,12 +24,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// Nodes with ACLs and an HTTP listener each. `admin` has the password `secret`.
-final class SecuredNodes implements AutoCloseable {
-  final LocalCluster cluster;
-  final List<Web> webs = new ArrayList<>();
+public final class SecuredNodes implements AutoCloseable {
+  public final LocalCluster cluster;
+  public final List<Web> webs = new ArrayList<>();
   private final Path folder;
 
   SecuredNodes(Path folder, int count, Map<String, String> more) throws IOException {
+    this(folder, count, "http", more);
+  }
+
+  /// @param scheme of the HTTP listeners; `https` needs a key store among the settings
+  public SecuredNodes(Path folder, int count, String scheme, Map<String, String> more)
+      throws IOException {
     this.folder = folder;
     // Kerberos needs host names.
     List<NodeAddress> addresses =
@@ -41,7 +47,7 @@ final class SecuredNodes implements AutoCloseable {
     for (NodeAddress address : addresses) {
       webs.add(new Web(FreePorts.next()));
       Map<String, String> settings = new TreeMap<>(address.settings(addresses));
-      settings.put("http.listeners", "http://127.0.0.1:" + webs.getLast().port());
+      settings.put("http.listeners", scheme + "://127.0.0.1:" + webs.getLast().port());
       settings.put(
           "listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT");
       settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-512");
@@ -73,12 +79,15 @@ final class SecuredNodes implements AutoCloseable {
   }
 
   Client connect(Credentials credentials) {
-    return Client.connect(
-        ClientSettings.of(cluster.bootstrap())
-            .security(new ClientSecurity(Optional.empty(), Optional.of(credentials))));
+    return Client.connect(settings(credentials));
   }
 
-  Client admin() {
+  public ClientSettings settings(Credentials credentials) {
+    return ClientSettings.of(cluster.bootstrap())
+        .security(new ClientSecurity(Optional.empty(), Optional.of(credentials)));
+  }
+
+  public Client admin() {
     return connect(Credentials.scram(Scram.SHA_512, "admin", "secret"));
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.interop.tools;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
 import java.nio.file.Files;
@@ -41,10 +42,12 @@ public final class Browser {
     isInstalled = true;
   }
 
-  public static void play(String script, String... arguments) throws Exception {
+  /// Returns what the script has printed.
+  @CanIgnoreReturnValue
+  public static String play(String script, String... arguments) throws Exception {
     install();
     List<String> command = new ArrayList<>(List.of("node", SCRIPTS.resolve(script).toString()));
     command.addAll(List.of(arguments));
-    Tool.run(command).orFail();
+    return Tool.run(command).orFail().output();
   }
 }
