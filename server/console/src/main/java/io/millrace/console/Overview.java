@@ -48,7 +48,7 @@ final class Overview {
   private void partitions(String clusterId) throws IOException {
     int topics = 0;
     int partitions = 0;
-    for (var topic : cluster.metadata().topics()) {
+    for (var topic : cluster.metadata(false).topics()) {
       for (var partition : topic.partitions()) {
         leaders.merge(partition.leaderId(), 1, Integer::sum);
         partition.replicaNodes().forEach(node -> replicas.merge(node, 1, Integer::sum));

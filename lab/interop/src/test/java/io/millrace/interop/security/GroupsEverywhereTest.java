@@ -74,7 +74,7 @@ final class GroupsEverywhereTest {
       Pattern.compile(
           "rrorCode=(29|30|31|53|65)\\b|\\w+_AUTHORIZATION_FAILED|^40[13]|status=403|\"isRefused\":true|(?<=User:ann\\d) needs");
   private static final String QUERY =
-      "?topic=guarded&group=workers&subject=guarded-value&user=bob&operation=read&resource=topic:other&key=k&node=1&level=NONE&before=0&name=retention.ms&wait=0&limit=1&partition=0&partitions=3&kind=node&at=0&id=1";
+      "?topic=guarded&group=workers&subject=guarded-value&user=bob&operation=read&resource=topic:other&key=k&node=1&level=NONE&before=0&name=retention.ms&wait=0&limit=1&partition=0&partitions=3&kind=node&at=0&id={id}";
 
   @AutoClose private final TestIssuer issuer = new TestIssuer();
   @AutoClose private final SecuredNodes nodes;
@@ -270,7 +270,7 @@ final class GroupsEverywhereTest {
               .replace("{guid}", UUID.nameUUIDFromBytes(new byte[0]).toString())
               .replaceAll("\\{\\w+}", "0");
       var request =
-          web.request(path + query(route), headers)
+          web.request(path + query(route).replace("{id}", "" + schema), headers)
               .header("Content-Type", "application/vnd.kafka.json.v2+json")
               .method(
                   parts[0],

@@ -1,6 +1,7 @@
 package io.millrace.ops.check;
 
 import io.millrace.host.Net;
+import io.millrace.listeners.access.Operation;
 import io.millrace.ops.check.ClusterFacts.Broker;
 import io.millrace.ops.check.ClusterFacts.Directory;
 import io.millrace.ops.check.ClusterFacts.Partition;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /// Asks a cluster for its [ClusterFacts], and changes nothing. It sends two requests to each
@@ -54,7 +56,7 @@ public final class Survey {
   }
 
   private ClusterFacts facts() throws IOException {
-    MetadataResponse metadata = cluster.metadata();
+    MetadataResponse metadata = cluster.metadata(true);
     if (metadata.brokers().isEmpty()) {
       throw new IOException("no broker serves clients: see 'millrace cluster status'");
     }
@@ -131,7 +133,20 @@ public final class Survey {
     metadata.topics().stream()
         .filter(topic -> !topic.partitions().isEmpty())
         .forEach(topic -> listed.put(String.valueOf(topic.name()), topic));
-    Map<String, Seen<Map<String, String>>> settings = topicSettings(List.copyOf(listed.keySet()));
+    // The console asks again and again, and each denial would be in the audit log.
+    Map<Boolean, List<String>> byPermission =
+        listed.values().stream()
+            .collect(
+                Collectors.partitioningBy(
+                    Survey::mayDescribeSettings,
+                    Collectors.mapping(
+                        topic -> String.valueOf(topic.name()), Collectors.toList())));
+    Map<String, Seen<Map<String, String>>> settings =
+        topicSettings(byPermission.getOrDefault(true, List.of()));
+    IOException denial = new IOException(ErrorCode.TOPIC_AUTHORIZATION_FAILED.toString());
+    byPermission
+        .getOrDefault(false, List.of())
+        .forEach(name -> settings.put(name, Seen.failed("settings", denial)));
     List<Topic> topics = new ArrayList<>();
     listed.forEach(
         (name, topic) ->
@@ -148,6 +163,12 @@ public final class Survey {
                         .toList(),
                     settings.getOrDefault(name, new Seen.Unknown<>("no settings were returned")))));
     return topics;
+  }
+
+  /// A broker that does not tell the permissions sends a negative number.
+  private static boolean mayDescribeSettings(MetadataResponse.MetadataResponseTopic topic) {
+    int operations = topic.topicAuthorizedOperations();
+    return operations < 0 || (operations & Operation.DESCRIBE_CONFIGS.bit()) != 0;
   }
 
   /// Divides topics among the requests for their settings.

@@ -226,8 +226,15 @@ public final class ClusterOperations {
   }
 
   /// Returns the brokers that serve and all topics that the user may describe, in one request.
-  public MetadataResponse metadata() throws IOException {
-    var request = MetadataRequest.builder().topics(null).allowAutoTopicCreation(false).build();
+  ///
+  /// @param withPermissions whether each topic has the operations that the user may perform
+  public MetadataResponse metadata(boolean withPermissions) throws IOException {
+    var request =
+        MetadataRequest.builder()
+            .topics(null)
+            .allowAutoTopicCreation(false)
+            .includeTopicAuthorizedOperations(withPermissions)
+            .build();
     return (MetadataResponse) send(ApiKey.METADATA, 12, request);
   }
 

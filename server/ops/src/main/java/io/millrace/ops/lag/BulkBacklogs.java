@@ -3,6 +3,7 @@ package io.millrace.ops.lag;
 import io.millrace.client.Client;
 import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
+import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.UnsupportedApiException;
 import io.millrace.connection.VersionedRequest;
@@ -116,8 +117,13 @@ final class BulkBacklogs {
 
   /// Apache Kafka tells the age of a record only to a client that reads it.
   private static void askForEnds(Client client, List<Place> places, Map<Place, TopicLag> found) {
-    Map<TopicPartition, Long> ends =
-        client.admin().offsets().end(places.stream().map(Place::partition).distinct().toList());
+    Map<TopicPartition, Long> ends;
+    try {
+      ends =
+          client.admin().offsets().end(places.stream().map(Place::partition).distinct().toList());
+    } catch (ClientException.Refused | ClientException.TimedOut e) {
+      return; // The lag at this leader stays unknown.
+    }
     for (Place place : places) {
       long records = Math.max(0, ends.getOrDefault(place.partition, 0L) - place.offset);
       found.put(place, new TopicLag(records, records == 0 ? 0 : GroupLags.UNKNOWN));
