@@ -88,7 +88,7 @@ class SwarmTest {
                 table.partitions().stream()
                     .map(
                         each ->
-                            new Position(each.epochs())
+                            Position.of(each)
                                 .after(
                                     each.epochs().getLast().epoch(),
                                     each.epochs().getLast().endOffset() + shift)

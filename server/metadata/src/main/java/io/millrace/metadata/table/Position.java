@@ -2,6 +2,7 @@ package io.millrace.metadata.table;
 
 import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.record.TableRecord.TableEpoch;
+import io.millrace.metadata.record.TableRecord.TableGap;
 import io.millrace.metadata.record.TableRecord.TablePartition;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,21 +14,30 @@ import java.util.TreeMap;
 /// election it names another record, but never within the same leader epoch.
 ///
 /// @param epochs the last ones with rows, in ascending order
-public record Position(List<TableEpoch> epochs) {
-  public static final Position START = new Position(List.of());
+public record Position(List<TableEpoch> epochs, Gaps gaps) {
+  public static final Position START = new Position(List.of(), Gaps.NONE);
 
   /// Earlier epochs matter only if a replica returns that was away for so many elections.
   private static final int MAX_EPOCHS = 4;
 
+  public static Position of(TablePartition partition) {
+    return new Position(partition.epochs(), new Gaps(partition.gaps()));
+  }
+
   /// The positions of a table, by partition.
   public static SortedMap<Integer, Position> allOf(TableRecord table) {
     SortedMap<Integer, Position> all = new TreeMap<>();
-    table.partitions().forEach(each -> all.put(each.index(), new Position(each.epochs())));
+    table.partitions().forEach(each -> all.put(each.index(), of(each)));
     return all;
   }
 
-  /// Whether the table has passed the record with this leader epoch and offset.
+  /// Whether the table has dealt with the record that has this leader epoch and offset.
   public boolean contains(int epoch, long offset) {
+    return hasPassed(epoch, offset) && !gaps.contains(epoch, offset);
+  }
+
+  /// Like [#contains], but also true in a gap.
+  public boolean hasPassed(int epoch, long offset) {
     for (TableEpoch each : epochs) {
       if (each.epoch() == epoch) {
         return offset < each.endOffset();
@@ -43,7 +53,41 @@ public record Position(List<TableEpoch> epochs) {
     return epochs.size() >= MAX_EPOCHS;
   }
 
-  /// The position after a batch.
+  /// The position with the records of a batch, which may be in a gap.
+  public Position withBatch(int epoch, long firstOffset, long endOffset) {
+    return new Position(
+        hasPassed(epoch, endOffset - 1) ? epochs : after(epoch, endOffset).epochs,
+        gaps.without(epoch, firstOffset, endOffset));
+  }
+
+  /// Notes offsets without records that the table is about to pass, before a batch of `epoch`. The
+  /// gap leaves out every record that may have a row, such as those of a log that has diverged.
+  public Position withGap(int epoch, long firstOffset, long endOffset) {
+    int firstEpoch = -1;
+    long first = firstOffset;
+    for (TableEpoch each : epochs) {
+      if (each.epoch() < epoch) {
+        firstEpoch = each.endOffset() > firstOffset ? each.epoch() + 1 : each.epoch();
+      } else if (each.epoch() == epoch) {
+        firstEpoch = epoch;
+        first = Math.max(first, each.endOffset());
+      }
+    }
+    if (mayHaveForgotten() && epoch < epochs.getFirst().epoch()) {
+      first = Math.max(first, epochs.getFirst().endOffset());
+    }
+    return new Position(
+        epochs,
+        gaps.with(
+            TableGap.builder()
+                .firstEpoch(firstEpoch)
+                .lastEpoch(epoch)
+                .firstOffset(first)
+                .endOffset(endOffset)
+                .build()));
+  }
+
+  /// The position that has passed an epoch up to an offset.
   public Position after(int epoch, long endOffset) {
     List<TableEpoch> next = new ArrayList<>(epochs);
     next.removeIf(each -> each.epoch() == epoch);
@@ -51,7 +95,7 @@ public record Position(List<TableEpoch> epochs) {
     next.sort(Comparator.comparingInt(TableEpoch::epoch));
     // A revived epoch may be the lowest, and must not be the one that is forgotten.
     boolean dropsFirst = next.size() > MAX_EPOCHS && next.getFirst().epoch() != epoch;
-    return new Position(List.copyOf(next.subList(dropsFirst ? 1 : 0, next.size())));
+    return new Position(List.copyOf(next.subList(dropsFirst ? 1 : 0, next.size())), gaps);
   }
 
   /// The position without the records from `offset` on.
@@ -59,10 +103,11 @@ public record Position(List<TableEpoch> epochs) {
     return new Position(
         epochs.stream()
             .map(each -> each.toBuilder().endOffset(Math.min(offset, each.endOffset())).build())
-            .toList());
+            .toList(),
+        gaps.cutAt(offset));
   }
 
   public TablePartition toRecord(int partition) {
-    return TablePartition.builder().index(partition).epochs(epochs).build();
+    return TablePartition.builder().index(partition).epochs(epochs).gaps(gaps.all()).build();
   }
 }

@@ -20,6 +20,7 @@ import io.millrace.storage.log.PartitionLog;
 import io.millrace.tables.column.Binding;
 import io.millrace.tables.column.KafkaColumns;
 import io.millrace.tables.source.CommittedBatches;
+import io.millrace.tables.source.GapFinder;
 import io.millrace.tables.source.Rows;
 import io.millrace.tables.source.SettledEnd;
 import java.io.IOException;
@@ -84,9 +85,10 @@ final class Round implements Rows.Table {
       try {
         end = from < end ? settledEnd(partition, from, end) : end;
         if (from < end) {
-          append = append == null ? format.append(services, table) : append;
-          hasMore = !convert(partition, from, end, append);
+          hasMore = !convert(partition, from, end, open(format));
         }
+        // New records come first, so that a gap that cannot be read holds none of them back.
+        hasMore = hasMore || !searchGaps(partition, format);
       } catch (CommittedBatches.Changed e) {
         continue;
       } catch (IOException e) {
@@ -116,6 +118,13 @@ final class Round implements Rows.Table {
     return hasMore;
   }
 
+  private TableFormat.Append open(TableFormat format) throws IOException, InterruptedException {
+    if (append == null) {
+      append = format.append(services, table);
+    }
+    return append;
+  }
+
   private List<LedPartition> led(Topic topic) {
     return topic.partitions().keySet().stream()
         .sorted(Comparator.comparing(index -> index < progress.nextPartition))
@@ -142,29 +151,86 @@ final class Round implements Rows.Table {
     int index = partition.name().partition();
     Position before = advance.of(index);
     CommittedBatches batches = new CommittedBatches(partition, clock, from, end);
+    boolean isCompacted = settings.get(TopicKeys.CLEANUP_POLICY).contains("compact");
+    GapFinder gaps = new GapFinder(partition.log(), isCompacted, before);
     Pace.Slices slices = services.pace().begin();
     for (boolean isFirst = true; batches.next(); ) {
       BatchCursor batch = batches.batch();
       int epoch = batch.partitionLeaderEpoch();
-      Position position = advance.of(index);
-      if (position.contains(epoch, batch.lastOffset())) {
+      if (!isNew(batch, advance.of(index))) {
+        gaps.skip(batch);
         continue;
       }
-      if (batches.isVisible()) {
-        isInBatch = true;
-        addRows(index, batch, from, position, sink, slices);
-        isInBatch = false;
-      }
+      take(index, batches, from, gaps.pass(batch, advance.of(index)), sink, slices);
       if (isFirst) {
-        noteGaps(partition.log(), before, epoch);
+        countDifferences(partition.log(), before, epoch);
         isFirst = false;
       }
-      advance.move(index, position.after(epoch, batch.nextOffset()));
-      if (sink.isFull() || clock.isPast(deadline)) {
+      if (isOver(sink)) {
         return false;
       }
     }
     return true;
+  }
+
+  /// Adds the records that have returned to a partition's gaps. Returns whether it has seen all.
+  private boolean searchGaps(LedPartition partition, TableFormat format)
+      throws IOException, InterruptedException {
+    int index = partition.name().partition();
+    List<Progress.Search> searches = Progress.searches(table, partition, advance.of(index));
+    for (Progress.Search search : searches) {
+      if (progress.isDone(partition, search)) {
+        continue;
+      }
+      TableFormat.Append sink = open(format);
+      long from = Math.max(search.gap().firstOffset(), partition.log().firstOffset());
+      var batches = new CommittedBatches(partition, clock, from, search.gap().endOffset());
+      Pace.Slices slices = services.pace().begin();
+      while (batches.next()) {
+        if (batches.batch().recordCount() > 0 && isNew(batches.batch(), advance.of(index))) {
+          take(index, batches, from, advance.of(index), sink, slices);
+          if (isOver(sink)) {
+            return false;
+          }
+        }
+      }
+    }
+    afterCommit.add(() -> progress.noteDone(partition, searches));
+    return true;
+  }
+
+  private static boolean isNew(BatchCursor batch, Position position) {
+    int epoch = batch.partitionLeaderEpoch();
+    return batch.recordCount() == 0
+        ? !position.hasPassed(epoch, batch.lastOffset())
+        : !position.contains(epoch, batch.lastOffset());
+  }
+
+  private boolean isOver(TableFormat.Append sink) {
+    return sink.isFull() || clock.isPast(deadline);
+  }
+
+  /// Adds the rows of the current batch, and moves the position past it.
+  private void take(
+      int partition,
+      CommittedBatches batches,
+      long from,
+      Position position,
+      TableFormat.Append sink,
+      Pace.Slices slices)
+      throws IOException, InterruptedException {
+    BatchCursor batch = batches.batch();
+    if (batches.isVisible()) {
+      isInBatch = true;
+      addRows(partition, batch, from, position, sink, slices);
+      isInBatch = false;
+    }
+    int epoch = batch.partitionLeaderEpoch();
+    advance.move(
+        partition,
+        batch.recordCount() == 0
+            ? position.after(epoch, batch.nextOffset())
+            : position.withBatch(epoch, batch.baseOffset(), batch.nextOffset()));
   }
 
   private void addRows(
@@ -201,7 +267,7 @@ final class Round implements Rows.Table {
   }
 
   /// Counts where the table and the log differ for good, once the log continues.
-  private void noteGaps(PartitionLog log, Position before, int epoch) {
+  private void countDifferences(PartitionLog log, Position before, int epoch) {
     if (before.epochs().isEmpty()) {
       return;
     }

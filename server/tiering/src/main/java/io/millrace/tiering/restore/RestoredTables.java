@@ -25,7 +25,7 @@ record RestoredTables(Backup backup, Entropy entropy) {
     long lowest = table.cutOffset() < 0 ? Long.MAX_VALUE : table.cutOffset();
     for (TableRecord.TablePartition each : table.partitions()) {
       long end = agreedEnd(table, each.index(), topic.partitions().get(each.index()));
-      partitions.add(new Position(each.epochs()).cutAt(end).toRecord(each.index()));
+      partitions.add(Position.of(each).cutAt(end).toRecord(each.index()));
       lowest = partitions.getLast().equals(each) ? lowest : Math.min(lowest, end);
     }
     return renewed(table)
