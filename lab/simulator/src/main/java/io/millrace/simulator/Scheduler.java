@@ -246,6 +246,15 @@ final class Scheduler {
   /// depends on real time or real IO, and would make the run nondeterministic.
   void ready(SimulatedTask task, Runnable continuation) {
     Thread caller = Thread.currentThread();
+    // If a monitor is released while the task is still being unmounted, the JDK resumes it from
+    // this thread. That is no step either.
+    if (caller == owner
+        && inTask
+        && task == current
+        && SimulatedThreads.isUnblocked(task.thread())) {
+      unblocked.add(continuation);
+      return;
+    }
     if (caller == owner || (caller.isVirtual() && inTask)) {
       isReadyAgain |= task == current;
       (task.node().isPaused() ? suspended : ready).add(new Ready(task, continuation));

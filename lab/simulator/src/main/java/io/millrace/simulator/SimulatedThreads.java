@@ -1,5 +1,6 @@
 package io.millrace.simulator;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -9,6 +10,8 @@ import java.util.concurrent.Executor;
 /// expose.
 final class SimulatedThreads {
   private static final Method NEW_VIRTUAL_THREAD = newVirtualThread();
+  private static final Field STATE = field("state");
+  private static final Field UNBLOCKED = field("UNBLOCKED");
 
   private SimulatedThreads() {}
 
@@ -18,6 +21,26 @@ final class SimulatedThreads {
       return (Thread) NEW_VIRTUAL_THREAD.invoke(null, scheduler, name, 0, body);
     } catch (IllegalAccessException | InvocationTargetException e) {
       throw new LinkageError("this JDK does not create virtual threads as JDK 25 does", e);
+    }
+  }
+
+  /// Whether a runnable thread has waited for a monitor. [Thread#getState] does not tell that from
+  /// a yield.
+  static boolean isUnblocked(Thread thread) {
+    try {
+      return STATE.getInt(thread) == UNBLOCKED.getInt(null);
+    } catch (IllegalAccessException e) {
+      throw new LinkageError("this JDK does not block virtual threads as JDK 25 does", e);
+    }
+  }
+
+  private static Field field(String name) {
+    try {
+      Field field = Class.forName("java.lang.VirtualThread").getDeclaredField(name);
+      field.setAccessible(true);
+      return field;
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this JDK does not block virtual threads as JDK 25 does", e);
     }
   }
 

@@ -18,6 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
@@ -329,6 +331,44 @@ class SimulationTest {
     simulation.runUntilIdle();
     outsider.join();
     assertThat(journal).containsExactlyInAnyOrder("blocked", "other");
+  }
+
+  /// Simulations that run in parallel share the monitors of libraries. Here the monitor is often
+  /// released while the task is still giving up its carrier thread.
+  @Test
+  void aContendedMonitorAddsNoStep() throws InterruptedException {
+    Object monitor = new Object();
+    AtomicBoolean isOver = new AtomicBoolean();
+    Runnable enter =
+        () -> {
+          synchronized (monitor) {
+            for (int i = ThreadLocalRandom.current().nextInt(500); i > 0; i--) {
+              Thread.onSpinWait();
+            }
+          }
+        };
+    Thread outsider =
+        Thread.ofPlatform()
+            .start(
+                () -> {
+                  while (!isOver.get()) {
+                    enter.run();
+                  }
+                });
+    tasks.start(
+        "contender",
+        () -> {
+          for (int i = 0; i < 20_000; i++) {
+            enter.run();
+          }
+        });
+    try {
+      simulation.runUntilIdle();
+    } finally {
+      isOver.set(true);
+      outsider.join();
+    }
+    assertThat(simulation.steps()).isEqualTo(1);
   }
 
   @Test
