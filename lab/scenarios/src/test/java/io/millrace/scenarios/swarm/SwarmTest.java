@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
+import io.millrace.broker.fixture.SimulatedJvm;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import io.millrace.metadata.log.RecordFrame;
 import io.millrace.metadata.record.TableRecord;
@@ -32,10 +33,18 @@ class SwarmTest {
     assertThat(SwarmRun.run(MirrorFeature.FIRST_SEED).summary()).contains("mirror audit");
   }
 
+  /// The libraries of tables could bring their own randomness, or the order of a hash table, into
+  /// the files. The other JVM gives all objects the same hash code.
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)
-  void tablesFollow() {
-    assertThat(SwarmRun.run(TablesFeature.FIRST_SEED + 3).summary()).contains("table audit");
+  void tablesFollowAndDoTheSameInAnotherJvm() throws Exception {
+    long seed = TablesFeature.FIRST_SEED + 3;
+    SimulatedSeeds.Result here = SwarmRun.run(seed);
+    assertThat(here.summary()).contains("table audit");
+    var flags =
+        List.of("-XX:TieredStopAtLevel=1", "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2");
+    assertThat(new SimulatedJvm(flags, null, SwarmRun.class, List.of(Long.toString(seed))).call())
+        .containsExactly("%d %x %s".formatted(seed, here.traceHash(), here.summary()));
   }
 
   /// Changes the commits of tables on their way to a controller on another node.

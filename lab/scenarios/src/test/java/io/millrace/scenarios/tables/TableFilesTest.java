@@ -38,6 +38,24 @@ final class TableFilesTest {
     assertThat(east.rows("a")).isEqualTo(east.records("a"));
   }
 
+  /// A name has the checksum of its file.
+  @Test
+  void theSameSeedWritesTheSameFiles() {
+    try (Simulation again = new Simulation(1)) {
+      assertThat(filesOfOneRow(again))
+          .anyMatch(name -> name.endsWith(".avro"))
+          .isEqualTo(filesOfOneRow(simulation));
+    }
+  }
+
+  private static List<String> filesOfOneRow(Simulation simulation) {
+    TableSite east = new TableSite(simulation, "east", 1);
+    east.create("a", 1);
+    east.site.write("a", "x");
+    east.awaitRows("a", 1);
+    return east.files();
+  }
+
   @Test
   void theValuesOfADroppedDayLeaveTheStatisticsToo() throws IOException {
     TableSite east = new TableSite(simulation, "east", 1);

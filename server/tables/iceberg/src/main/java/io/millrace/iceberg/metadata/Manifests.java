@@ -163,10 +163,15 @@ public final class Manifests {
       }
       // The name depends on the content.
       GenericManifestFile manifest = (GenericManifestFile) writer.toManifestFile();
-      manifest.set(0, folder.add("metadata", kind.ending, output.toByteArray()));
+      manifest.set(0, store(folder, kind.ending, output));
       manifests.add(manifest);
     }
     return manifests;
+  }
+
+  private static String store(Folder folder, String ending, InMemoryOutputFile avro)
+      throws IOException, InterruptedException {
+    return folder.add("metadata", ending, SyncMarker.derive(avro.toByteArray()));
   }
 
   private static void add(ManifestWriter<DataFile> writer, Head head, Entry entry) {
@@ -203,8 +208,7 @@ public final class Manifests {
             .build()) {
       manifests.forEach(each -> list.add(listed(each, sequence)));
     }
-    head.addSnapshot(
-        folder.add("metadata", LIST_ENDING, output.toByteArray()), summary(head, changes), nowMs);
+    head.addSnapshot(store(folder, LIST_ENDING, output), summary(head, changes), nowMs);
   }
 
   /// A new manifest gets the sequence number of its snapshot.
