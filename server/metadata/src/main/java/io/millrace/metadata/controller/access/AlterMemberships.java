@@ -35,16 +35,19 @@ public record AlterMemberships(String user, List<String> groups, boolean isRemov
                 group ->
                     MembershipRecord.builder().user(user).group(group).isRemoved(isRemoved).build())
             .toList();
-    int total = all.byUser().values().stream().mapToInt(Map::size).sum();
-    if (!isRemoved
-        && (present.size() + records.size() > Memberships.MAX_GROUPS
-            || total + records.size() > MAX_MEMBERSHIPS)) {
+    // A restore can leave more than the limits allow. Only what adds to that is refused.
+    if (!isRemoved && !records.isEmpty() && !hasRoom(all, records.size())) {
       return refusal(
           ErrorCode.POLICY_VIOLATION,
           "A user can have %d stored groups, and a cluster %d memberships. Remove some first"
               .formatted(Memberships.MAX_GROUPS, MAX_MEMBERSHIPS));
     }
     return new Decision<>(records, Outcome.DONE);
+  }
+
+  private boolean hasRoom(Memberships all, int added) {
+    return all.of(user).size() + added <= Memberships.MAX_GROUPS
+        && all.byUser().values().stream().mapToInt(Map::size).sum() + added <= MAX_MEMBERSHIPS;
   }
 
   private static boolean isName(String name) {
