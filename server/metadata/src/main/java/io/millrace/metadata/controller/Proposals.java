@@ -17,7 +17,6 @@ import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.record.MetadataRecord;
-import io.millrace.metadata.table.Tables;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import java.util.Optional;
@@ -141,23 +140,16 @@ final class Proposals {
 
   @GuardedBy("lock")
   private void checkIsKnownEverywhere(List<MetadataRecord> records) throws CommandFailedException {
+    if (records.isEmpty()) {
+      return;
+    }
+    ClusterImage image = speculative;
+    int self = log.quorum().describe().leaderId();
     Optional<Integer> older =
-        records.isEmpty()
-            ? Optional.empty()
-            : ClientRecords.unsupportingNode(
-                    records, speculative, log.quorum().describe().leaderId())
-                .or(() -> SchemaSettings.unsupportingBroker(records, speculative))
-                .or(
-                    () ->
-                        MaskSettings.unsupportingNode(
-                            records, speculative, log.quorum().describe().leaderId()))
-                .or(
-                    () ->
-                        records.stream().anyMatch(TableRules::isAbout)
-                            ? speculative
-                                .nodes()
-                                .firstWithout(Tables.FEATURE, log.quorum().describe().leaderId())
-                            : Optional.empty());
+        ClientRecords.unsupportingNode(records, image, self)
+            .or(() -> SchemaSettings.unsupportingBroker(records, image))
+            .or(() -> MaskSettings.unsupportingNode(records, image, self))
+            .or(() -> TableRules.unsupportingNode(records, image, self));
     if (older.isPresent()) {
       throw new CommandFailedException(
           ErrorCode.UNSUPPORTED_VERSION,

@@ -12,6 +12,7 @@ import io.millrace.metadata.MaskSettings;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.controller.access.AlterMemberships;
 import io.millrace.metadata.controller.access.CreateAcls;
+import io.millrace.metadata.controller.config.TableRules;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.node.RegisterController;
@@ -93,6 +94,18 @@ final class OlderNodesTest {
         .contains("without mirrors");
     assertThat(controller.decide(image, node(2, Mirrors.FEATURE), entropy).answer())
         .isEqualTo(Outcome.DONE);
+  }
+
+  @Test
+  void aTableWaitsForTheLastOlderNode() {
+    ClusterImage mixed =
+        Clusters.after(ClusterImage.EMPTY, entropy, node(1, Tables.FEATURE), node(2));
+    ClusterImage upgraded = Clusters.after(mixed, entropy, node(2, Tables.FEATURE));
+    List<MetadataRecord> table = List.of(TableRecord.builder().build());
+    assertThat(TableRules.unsupportingNode(table, mixed, 1)).contains(2);
+    assertThat(TableRules.unsupportingNode(table, upgraded, 1)).isEmpty();
+    assertThat(TableRules.unsupportingNode(List.of(MirrorRecord.builder().build()), mixed, 1))
+        .isEmpty();
   }
 
   @Test

@@ -12,6 +12,8 @@ import io.millrace.metadata.record.ConfigRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.table.Tables;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /// Refuses `table.enable` where no table could come of it, and all of tables while a node is too
@@ -19,8 +21,18 @@ import java.util.SortedMap;
 public final class TableRules {
   private TableRules() {}
 
+  /// Returns a node that is too old to read `records`, if there is one.
+  ///
+  /// @param self the node that is about to write them
+  public static Optional<Integer> unsupportingNode(
+      List<MetadataRecord> records, ClusterImage image, int self) {
+    return records.stream().anyMatch(TableRules::isAbout)
+        ? image.nodes().firstWithout(Tables.FEATURE, self)
+        : Optional.empty();
+  }
+
   /// Whether only a node with [Tables#FEATURE] understands a record.
-  public static boolean isAbout(MetadataRecord record) {
+  private static boolean isAbout(MetadataRecord record) {
     return record instanceof TableRecord
         || (record instanceof ConfigRecord setting
             && setting.resourceType() == ConfigResource.Type.TOPIC.id()
