@@ -54,11 +54,12 @@ public final class HttpError extends RuntimeException {
   public HttpReply reply() {
     String message =
         new String(JsonStringEncoder.getInstance().quoteAsString(String.valueOf(getMessage())));
-    HttpReply reply =
-        HttpReply.of(
-            status(),
-            HttpReply.JSON,
-            "{\"error_code\":" + code + ",\"message\":\"" + message + "\"}");
+    return reply("{\"error_code\":" + code + ",\"message\":\"" + message + "\"}");
+  }
+
+  /// The response with this error's status and headers, and the JSON of another protocol.
+  public HttpReply reply(String json) {
+    HttpReply reply = HttpReply.of(status(), HttpReply.JSON, json);
     headers.forEach(reply::with);
     return reply;
   }

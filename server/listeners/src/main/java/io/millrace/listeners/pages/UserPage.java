@@ -1,5 +1,6 @@
 package io.millrace.listeners.pages;
 
+import io.millrace.http.HttpError;
 import io.millrace.http.HttpReply;
 import io.millrace.http.HttpRequest;
 import io.millrace.listeners.access.Permissions;
@@ -14,4 +15,9 @@ public interface UserPage {
   /// @param rights empty if ACLs are off
   HttpReply answer(HttpRequest request, Optional<Permissions> rights)
       throws IOException, InterruptedException;
+
+  /// The response to a request that is refused, as for a wrong password.
+  default HttpReply refusal(HttpError error) {
+    return error.reply();
+  }
 }

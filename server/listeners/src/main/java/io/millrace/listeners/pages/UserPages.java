@@ -79,10 +79,15 @@ public final class UserPages implements Pages, Authenticator {
     }
     request.refuseCrossSite();
     Serving now = serving();
-    Principal user = now.users.identify(request).principal();
-    Optional<Permissions> rights =
-        now.authorizer.map(acls -> acls.of(user, request.sender().host()));
-    return Objects.requireNonNull(now.pages.get(request.target().head())).answer(request, rights);
+    UserPage page = Objects.requireNonNull(now.pages.get(request.target().head()));
+    try {
+      Principal user = now.users.identify(request).principal();
+      Optional<Permissions> rights =
+          now.authorizer.map(acls -> acls.of(user, request.sender().host()));
+      return page.answer(request, rights);
+    } catch (HttpError e) {
+      return page.refusal(e);
+    }
   }
 
   @Override

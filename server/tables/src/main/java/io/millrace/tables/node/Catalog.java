@@ -162,8 +162,12 @@ public record Catalog(TableServices services, Optional<Permissions> rights) {
   }
 
   private static HttpReply error(int status, String type, String message) {
+    return HttpReply.of(status, HttpReply.JSON, errorJson(status, type, message));
+  }
+
+  static String errorJson(int status, String type, String message) {
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     body.putObject("error").put("message", message).put("type", type).put("code", status);
-    return HttpReply.of(status, HttpReply.JSON, body.toString());
+    return body.toString();
   }
 }

@@ -29,10 +29,7 @@ final class TablesPart implements Part {
             broker
                 .controller()
                 .forwardAndEnforce(DropTableHandler.route(broker.localController())));
-    broker
-        .hooks()
-        .pages()
-        .put(path, (request, rights) -> new Catalog(services, rights).answer(request));
+    broker.hooks().pages().put(path, new CatalogPage(services));
   }
 
   @Override
