@@ -3,7 +3,9 @@ package io.millrace.scenarios.tables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.record.TableRecord;
+import io.millrace.simulator.SimulatedStore.Request;
 import io.millrace.simulator.Simulation;
+import io.millrace.simulator.StoreFaults.Fault;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -109,12 +111,34 @@ final class TableFilesTest {
     Runnable repair = stopAndHideAManifest(east);
     TableSite west = new TableSite(simulation, "west", 1);
     west.restoreFrom(east, -1);
-    west.site.await("some attempts have failed", () -> west.files().size() > 2);
+    leaveFilesOfAttempts(west);
     repair.run();
     west.awaitRows("a", 2);
     west.site.run(client -> client.admin().topics().purge("a"));
     west.site.await("all is erased", () -> west.site.cluster.image().tables().byId().isEmpty());
     assertThat(west.files()).isEmpty();
+  }
+
+  @Test
+  void attemptsToContinueARestoredTableDeleteTheirFilesWhenTheyFail() {
+    TableSite east = new TableSite(simulation, "east", 1);
+    Runnable repair = stopAndHideAManifest(east);
+    TableSite west = new TableSite(simulation, "west", 1);
+    west.restoreFrom(east, -1);
+    west.await("a", table -> table.problem().contains("is missing"));
+    for (int i = 0; i < 10; i++) {
+      west.pass(11);
+      assertThat(west.files()).as("at most the file of a running attempt").hasSizeLessThan(2);
+    }
+    repair.run();
+    west.awaitRows("a", 2);
+    assertThat(west.rows("a")).isEqualTo(west.records("a"));
+  }
+
+  private static void leaveFilesOfAttempts(TableSite west) {
+    west.store.faults().set(Fault.DENY, 1, Request.DELETE);
+    west.site.await("some attempts have failed", () -> west.files().size() > 2);
+    west.store.faults().heal();
   }
 
   /// Gives a cluster a table that no restore can continue, and returns what repairs it.
@@ -140,7 +164,7 @@ final class TableFilesTest {
     List<String> original = east.files();
     TableSite west = new TableSite(simulation, "west", 1);
     west.restoreFrom(east, -1);
-    west.site.await("some attempts have failed", () -> west.files().size() > 2);
+    leaveFilesOfAttempts(west);
     west.site.run(client -> client.admin().topics().purge("a"));
     west.site.await("all is erased", () -> west.site.cluster.image().tables().byId().isEmpty());
     assertThat(west.files()).isEmpty();

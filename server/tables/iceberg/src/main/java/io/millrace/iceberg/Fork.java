@@ -28,9 +28,49 @@ record Fork(TableServices services, TableRecord original) {
 
   /// @param empty the new table, without metadata
   void run(TableRecord empty) throws IOException, InterruptedException {
+    Head head = copyOrLeaveNothing(empty);
+    boolean hasFiles = head.sequence() > 0;
+    TableRecord table =
+        Commits.store(
+            services,
+            empty,
+            head,
+            empty.toBuilder()
+                .partitions(original.partitions())
+                .badRecords(original.badRecords())
+                .missedOffsets(original.missedOffsets())
+                .lostOffsets(original.lostOffsets())
+                .isDue(hasFiles)
+                .isCopying(hasFiles));
+    if (services.state().tryWrite(Tables.next(original).isRemoved(true).build(), table)) {
+      Commits.writeHint(services, table);
+      LOG.info(
+          "Table {} continues at {}, and copies its files from {}",
+          table.topic(),
+          table.location(),
+          original.location());
+    }
+  }
+
+  /// No sweep runs before the fork is committed, and a fork that lacks a file is tried again for
+  /// ever. Another keeper may be at work in the folder, so an attempt deletes only its own files.
+  private Head copyOrLeaveNothing(TableRecord empty) throws IOException, InterruptedException {
+    List<String> uploads = new ArrayList<>();
+    try {
+      return copy(empty, Folder.of(services, empty, uploads::add));
+    } catch (IOException | RuntimeException | OutOfMemoryError e) {
+      try {
+        services.warehouse().delete(uploads);
+      } catch (IOException second) {
+        e.addSuppressed(second);
+      }
+      throw e;
+    }
+  }
+
+  private Head copy(TableRecord empty, Folder folder) throws IOException, InterruptedException {
     Head source = source();
     Head head = Head.create(empty.id(), empty.location(), source.columns());
-    Folder folder = Folder.of(services, empty);
     Rewriter rewriter = new Rewriter(services, folder, source.columns());
     SortedMap<Integer, Position> positions = Position.allOf(original);
     List<ManifestFile> manifests = new ArrayList<>();
@@ -51,26 +91,7 @@ record Fork(TableServices services, TableRecord original) {
     if (!all.isEmpty()) {
       Manifests.addSnapshot(folder, head, manifests, all, services.clock().wallMs());
     }
-    TableRecord table =
-        Commits.store(
-            services,
-            empty,
-            head,
-            empty.toBuilder()
-                .partitions(original.partitions())
-                .badRecords(original.badRecords())
-                .missedOffsets(original.missedOffsets())
-                .lostOffsets(original.lostOffsets())
-                .isDue(!all.isEmpty())
-                .isCopying(!all.isEmpty()));
-    if (services.state().tryWrite(Tables.next(original).isRemoved(true).build(), table)) {
-      Commits.writeHint(services, table);
-      LOG.info(
-          "Table {} continues at {}, and copies its files from {}",
-          table.topic(),
-          table.location(),
-          original.location());
-    }
+    return head;
   }
 
   /// The other cluster may have swept the version that this one knows. A later one has its rows.

@@ -4,13 +4,21 @@ import io.millrace.metadata.record.TableRecord;
 import io.millrace.tables.state.Warehouse;
 import io.millrace.tables.work.TableServices;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /// Writes new files into a table's folder. No name is used twice, so a late upload overwrites
 /// nothing. Each name has the version of the table at which its work began, and by that the sweep
 /// knows whether it can still be committed.
-public record Folder(Warehouse warehouse, String location, long version) {
+///
+/// @param onUpload is told of each file beforehand, since an upload that fails may have arrived
+public record Folder(
+    Warehouse warehouse, String location, long version, Consumer<String> onUpload) {
   public static Folder of(TableServices services, TableRecord table) {
-    return new Folder(services.warehouse(), table.location(), table.version());
+    return of(services, table, _ -> {});
+  }
+
+  public static Folder of(TableServices services, TableRecord table, Consumer<String> onUpload) {
+    return new Folder(services.warehouse(), table.location(), table.version(), onUpload);
   }
 
   public boolean has(String file) {
@@ -22,6 +30,7 @@ public record Folder(Warehouse warehouse, String location, long version) {
       throws IOException, InterruptedException {
     String name =
         "%s/%s/%s.%s".formatted(location, directory, warehouse.nameOf(version, content), ending);
+    onUpload.accept(name);
     warehouse.put(name, content);
     return name;
   }
