@@ -105,6 +105,43 @@ final class TableFilesTest {
     return text.toString();
   }
 
+  /// Enables a table whose uploads arrive, but seem to fail.
+  private static void failToCreate(TableSite east) {
+    east.site.create("a", 1);
+    east.site.write("a", "x");
+    east.pass(5);
+    east.store.faults().set(Fault.LOST_RESPONSE, 1, Request.PUT);
+    east.site.set("a", "table.enable", "true", "table.commit.interval.ms", "500");
+    east.site.await("some attempts have failed", () -> east.files().size() > 2);
+    assertThat(east.status("a").state()).isEqualTo("starting");
+  }
+
+  @Test
+  void theFilesOfFailedAttemptsToCreateATableAreSwept() {
+    TableSite east = new TableSite(simulation, "east", 1);
+    failToCreate(east);
+    List<String> attempts = east.files();
+    east.store.faults().heal();
+    east.awaitRows("a", 1);
+    east.pass(70);
+    assertThat(east.files()).doesNotContainAnyElementsOf(attempts);
+  }
+
+  @Test
+  void aTableThatIsRestoredBeforeItsFirstFileBeginsInTheNewCluster() {
+    TableSite east = new TableSite(simulation, "east", 1);
+    failToCreate(east);
+    long created = east.record("a").createdMs();
+    east.pass(30);
+    east.site.cluster.node(1).crash();
+    east.store.faults().heal();
+    TableSite west = new TableSite(simulation, "west", 1);
+    west.restoreFrom(east, -1);
+    assertThat(west.record("a").createdMs()).isEqualTo(created);
+    west.awaitRows("a", 1);
+    assertThat(west.rows("a")).containsExactly("0@0=x");
+  }
+
   @Test
   void failedAttemptsToContinueARestoredTableLeaveNothingThatADropMisses() {
     TableSite east = new TableSite(simulation, "east", 1);

@@ -28,6 +28,11 @@ public record Tables(PSortedMap<Uuid, TableRecord> byId, PSortedMap<Uuid, Uuid> 
     return Optional.ofNullable(idsByTopic.get(topicId)).map(byId::get);
   }
 
+  /// Whether a table has a metadata file. Its first version has only the address of its folder.
+  public static boolean hasBegun(TableRecord table) {
+    return !table.metadata().isEmpty();
+  }
+
   /// Starts the next version of a table, with unchanged positions.
   public static TableRecord.Builder next(TableRecord table) {
     return table.toBuilder().version(table.version() + 1).partitions(List.of());

@@ -96,6 +96,9 @@ record Fork(TableServices services, TableRecord original) {
 
   /// The other cluster may have swept the version that this one knows. A later one has its rows.
   private Head source() throws IOException, InterruptedException {
+    if (!Tables.hasBegun(original)) {
+      return Head.create(original.id(), original.location(), KafkaColumns.ROW);
+    }
     try {
       return Head.read(services.warehouse(), original.metadata());
     } catch (LostFile e) {

@@ -27,9 +27,14 @@ public final class IcebergFormat implements TableFormat {
   public void create(TableServices services, Topic topic) throws IOException, InterruptedException {
     Entropy entropy = services.host().entropy();
     Uuid id = new Uuid(entropy.nextLong(), entropy.nextLong());
-    TableRecord empty = empty(services, id, topic.id(), topic.name()).build();
+    var _ = services.state().tryWrite(empty(services, id, topic.id(), topic.name()).build());
+  }
+
+  @Override
+  public void begin(TableServices services, TableRecord empty)
+      throws IOException, InterruptedException {
     Head head = Head.create(empty.id(), empty.location(), KafkaColumns.ROW);
-    TableRecord table = Commits.store(services, empty, head, empty.toBuilder());
+    TableRecord table = Commits.store(services, empty, head, Tables.next(empty));
     if (services.state().tryWrite(table)) {
       Commits.writeHint(services, table);
       LOG.info("Created table {} at {}", table.topic(), table.location());

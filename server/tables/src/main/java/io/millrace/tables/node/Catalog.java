@@ -11,6 +11,7 @@ import io.millrace.listeners.access.Operation;
 import io.millrace.listeners.access.Permissions;
 import io.millrace.listeners.access.ResourceType;
 import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.table.Tables;
 import io.millrace.schema.model.Json;
 import io.millrace.tables.state.TableNames;
 import io.millrace.tables.work.TableServices;
@@ -111,7 +112,7 @@ public record Catalog(TableServices services, Optional<Permissions> rights) {
     TableNames.of(services.image())
         .forEach(
             (name, table) -> {
-              if (mayDescribe(table.topic())) {
+              if (Tables.hasBegun(table) && mayDescribe(table.topic())) {
                 identifiers.addObject().put("name", name).putArray("namespace").add(NAMESPACE);
               }
             });
@@ -134,7 +135,7 @@ public record Catalog(TableServices services, Optional<Permissions> rights) {
           HttpReply.FORBIDDEN,
           "ForbiddenException",
           "Table '%s' needs READ on its topic.".formatted(Json.excerpt(name)));
-    } else if (table == null) {
+    } else if (table == null || !Tables.hasBegun(table)) {
       return error(
           HttpReply.NOT_FOUND,
           "NoSuchTableException",

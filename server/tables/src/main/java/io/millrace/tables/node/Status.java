@@ -4,6 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.table.Position;
+import io.millrace.metadata.table.Tables;
 import io.millrace.protocol.message.DescribeTablesResponse.DescribedTable;
 import io.millrace.replication.LedPartition;
 import io.millrace.tables.state.TableNames;
@@ -84,7 +85,7 @@ record Status(TableServices services, Workers workers) {
   private static String state(ClusterImage image, TableRecord table, boolean isEnabled) {
     if (table.isDropped()) {
       return "dropping";
-    } else if (table.id().isZero() || !table.archive().equals(image.archive().state().id())) {
+    } else if (!Tables.hasBegun(table) || !table.archive().equals(image.archive().state().id())) {
       return "starting";
     } else if (table.isCopying()) {
       return "copying";

@@ -11,7 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// The work that needs Iceberg's and Parquet's libraries. Module `iceberg` provides it as a
 /// service, which is loaded when the first table exists.
 public interface TableFormat {
+  /// Adds the record of a topic's table, without files.
   void create(TableServices services, Topic topic) throws IOException, InterruptedException;
+
+  /// Gives a new table its first metadata file. The record comes first, so that the sweeps and a
+  /// drop know the folder of whatever a failed attempt leaves.
+  void begin(TableServices services, TableRecord table) throws IOException, InterruptedException;
 
   /// Replaces a table whose files belong to another cluster by a copy of this one's.
   void fork(TableServices services, TableRecord table) throws IOException, InterruptedException;

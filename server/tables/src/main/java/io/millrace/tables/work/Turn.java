@@ -53,9 +53,11 @@ record Turn(TableServices services, long firstTicket) {
     }
     Optional<Topic> topic = services.enabled(id);
     Optional<TableRecord> table = image.tables().ofTopic(id);
-    if (table.isEmpty() || !services.owns(table.get())) {
+    if (table.isEmpty() || !services.owns(table.get()) || !Tables.hasBegun(table.get())) {
       if (!isKeeper(image, id)) {
         return SOON;
+      } else if (table.isPresent() && services.owns(table.get())) {
+        format().begin(services, table.get());
       } else if (table.isPresent()) {
         format().fork(services, table.get());
       } else if (topic.isPresent()) {

@@ -10,6 +10,7 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.config.TopicKeys;
 import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.table.Tables;
 import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.time.Duration;
@@ -118,8 +119,7 @@ public final class Workers {
           (id, topic) -> {
             Job job = jobs.computeIfAbsent(id, _ -> new Job(id, topic));
             if (delta.changedConfigs().contains(ConfigResource.topic(topic))
-                || delta.before().tables().idsByTopic().containsKey(id)
-                    != image.tables().idsByTopic().containsKey(id)) {
+                || !hasBegun(delta.before(), id).equals(hasBegun(image, id))) {
               job.dueNanos = clock.nanos();
               changed.signal();
             }
@@ -133,6 +133,11 @@ public final class Workers {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Empty if the topic has no table.
+  private static Optional<Boolean> hasBegun(ClusterImage image, Uuid topicId) {
+    return image.tables().ofTopic(topicId).map(Tables::hasBegun);
   }
 
   private void work(Turn turn) throws InterruptedException {
