@@ -13,6 +13,7 @@ public final class HttpError extends RuntimeException {
   private final int code;
   private final TreeMap<String, String> headers = new TreeMap<>();
   private @Nullable Limit limit;
+  private @Nullable String body;
 
   /// @param code an HTTP status, or one followed by two more digits
   public HttpError(int code, String message) {
@@ -39,6 +40,13 @@ public final class HttpError extends RuntimeException {
     return this;
   }
 
+  /// Gives the response the JSON of another protocol, and returns this error.
+  @CanIgnoreReturnValue
+  public HttpError withBody(String json) {
+    body = json;
+    return this;
+  }
+
   Optional<Limit> limit() {
     return Optional.ofNullable(limit);
   }
@@ -54,11 +62,8 @@ public final class HttpError extends RuntimeException {
   public HttpReply reply() {
     String message =
         new String(JsonStringEncoder.getInstance().quoteAsString(String.valueOf(getMessage())));
-    return reply("{\"error_code\":" + code + ",\"message\":\"" + message + "\"}");
-  }
-
-  /// The response with this error's status and headers, and the JSON of another protocol.
-  public HttpReply reply(String json) {
+    String json =
+        body != null ? body : "{\"error_code\":" + code + ",\"message\":\"" + message + "\"}";
     HttpReply reply = HttpReply.of(status(), HttpReply.JSON, json);
     headers.forEach(reply::with);
     return reply;

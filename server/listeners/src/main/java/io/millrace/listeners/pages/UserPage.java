@@ -16,8 +16,8 @@ public interface UserPage {
   HttpReply answer(HttpRequest request, Optional<Permissions> rights)
       throws IOException, InterruptedException;
 
-  /// The response to a request that is refused, as for a wrong password.
-  default HttpReply refusal(HttpError error) {
-    return error.reply();
+  /// Returns a refusal, as for a wrong password, in the format of this page's protocol.
+  default HttpError refusal(HttpError error) {
+    return error;
   }
 }

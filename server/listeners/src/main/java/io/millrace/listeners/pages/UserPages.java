@@ -86,7 +86,7 @@ public final class UserPages implements Pages, Authenticator {
           now.authorizer.map(acls -> acls.of(user, request.sender().host()));
       return page.answer(request, rights);
     } catch (HttpError e) {
-      return page.refusal(e);
+      throw page.refusal(e);
     }
   }
 

@@ -3,6 +3,9 @@ package io.millrace.registry.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.MetricsPage;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,24 @@ final class RegistryMetricsTest {
   private static final String REJECTED = "millrace_registry_rejected_registrations_total";
 
   @TempDir Path directory;
+
+  @Test
+  void aLimitThatRefusesACallIsCounted(@TempDir Path folder) throws Exception {
+    try (RegistryNode node =
+        RegistryNode.start(folder, "connection.failed.authentication.delay.ms=0")) {
+      HttpRequest wrong =
+          HttpRequest.newBuilder(
+                  URI.create("http://" + node.broker().web().getFirst() + "/subjects"))
+              .header("Authorization", "Basic YW5uOm5v")
+              .build();
+      int status;
+      do {
+        status = node.http().send(wrong, HttpResponse.BodyHandlers.discarding()).statusCode();
+      } while (status == 401);
+      assertThat(node.counted("millrace_http_refusals_total"))
+          .isEqualTo(Map.of("{limit=wrong_passwords}", 1.0));
+    }
+  }
 
   @Test
   void callsAreCountedByKindAndResult() throws Exception {

@@ -18,7 +18,7 @@ record CatalogPage(TableServices services) implements UserPage {
   }
 
   @Override
-  public HttpReply refusal(HttpError error) {
+  public HttpError refusal(HttpError error) {
     String type =
         switch (error.status()) {
           case HttpReply.BAD_REQUEST -> "BadRequestException";
@@ -27,6 +27,7 @@ record CatalogPage(TableServices services) implements UserPage {
           case HttpReply.UNAVAILABLE -> "ServiceUnavailableException";
           default -> "RESTException";
         };
-    return error.reply(Catalog.errorJson(error.status(), type, String.valueOf(error.getMessage())));
+    return error.withBody(
+        Catalog.errorJson(error.status(), type, String.valueOf(error.getMessage())));
   }
 }
