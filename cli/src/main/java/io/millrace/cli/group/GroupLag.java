@@ -2,8 +2,6 @@ package io.millrace.cli.group;
 
 import io.millrace.cli.client.Amounts;
 import io.millrace.cli.client.ClientCommand;
-import io.millrace.cli.client.ClientCommand.Output;
-import io.millrace.cli.client.ClientCommand.Rows;
 import io.millrace.client.Client;
 import io.millrace.coordinator.lag.LagVerdict;
 import io.millrace.coordinator.lag.Speed;

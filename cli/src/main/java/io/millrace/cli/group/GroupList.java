@@ -1,8 +1,6 @@
 package io.millrace.cli.group;
 
 import io.millrace.cli.client.ClientCommand;
-import io.millrace.cli.client.ClientCommand.Output;
-import io.millrace.cli.client.ClientCommand.Rows;
 import io.millrace.cli.client.Glob;
 import io.millrace.client.Client;
 import io.millrace.client.admin.GroupSummary;

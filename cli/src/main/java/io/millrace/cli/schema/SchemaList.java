@@ -1,7 +1,5 @@
 package io.millrace.cli.schema;
 
-import io.millrace.cli.client.ClientCommand.Output;
-import io.millrace.cli.client.ClientCommand.Rows;
 import io.millrace.cli.client.Glob;
 import io.millrace.schema.Registry;
 import java.io.IOException;

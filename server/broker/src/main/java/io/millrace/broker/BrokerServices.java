@@ -1,7 +1,5 @@
 package io.millrace.broker;
 
-import java.time.Instant;
-import java.util.Map;
 import io.millrace.broker.api.ControllerLink;
 import io.millrace.broker.api.LocalController;
 import io.millrace.broker.replicas.PartitionLocator;
@@ -18,7 +16,9 @@ import io.millrace.listeners.access.Authorizer;
 import io.millrace.listeners.metrics.Observer;
 import io.millrace.replication.Partitions;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

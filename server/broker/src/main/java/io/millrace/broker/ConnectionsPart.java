@@ -1,6 +1,5 @@
 package io.millrace.broker;
 
-import java.util.LinkedHashMap;
 import io.millrace.broker.api.ApiVersionsHandler;
 import io.millrace.broker.api.access.AccessRoutes;
 import io.millrace.cluster.Node;
@@ -36,10 +35,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package io.millrace.observe;
 
-import io.millrace.observe.history.DescribeActivityHandler;
 import io.millrace.broker.BrokerServices;
 import io.millrace.cluster.Node;
 import io.millrace.cluster.Part;
@@ -8,6 +7,7 @@ import io.millrace.host.Tasks;
 import io.millrace.listeners.route.Guard;
 import io.millrace.listeners.route.Route;
 import io.millrace.metadata.config.BrokerKeys;
+import io.millrace.observe.history.DescribeActivityHandler;
 import io.millrace.observe.history.DescribeHistoryHandler;
 import io.millrace.observe.history.History;
 import io.millrace.observe.history.Sampler;
@@ -35,7 +35,7 @@ final class HistoryPart implements Part {
     routes =
         List.of(
             new Route<>(new DescribeHistoryHandler(history, broker.authorizer()), Guard.none()),
- new Route<>(new DescribeActivityHandler(broker, sampler), Guard.none()));
+            new Route<>(new DescribeActivityHandler(broker, sampler), Guard.none()));
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.millrace.listeners.metrics;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.List;
 import io.millrace.listeners.request.RequestContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The clients that have lately produced to one topic. It takes no lock, because every produce
 /// request passes here. If two clients are added at once, one has to wait for its next request.
@@ -11,7 +11,8 @@ public final class RecentProducers {
   static final int MAX_LISTED = 20;
   private static final int MAX_NAME_CHARS = 100;
 
-  /// A client keeps its place for this long, so that a crowd does not replace the list all the time.
+  /// A client keeps its place for this long, so that a crowd does not replace the list all the
+  /// time.
   private static final long RECENT_MS = 60_000;
 
   /// Who has produced.

@@ -13,7 +13,8 @@ import java.util.regex.PatternSyntaxException;
 /// The allowed values of a setting, within its type. The tables write them as `any`, `>= 1`,
 /// `1..9`, `1..9 or -1`, `of a, b` (of a list: of its elements), `some of a, b` (a list that is not
 /// empty), `any case of a, b`, `not empty`, `unique` (a list in which repeated elements count
-/// once), `throttled replicas`, `counts of hosts`, `client patterns`, `offset reset` or `mask rules`.
+/// once), `throttled replicas`, `counts of hosts`, `client patterns`, `offset reset` or `mask
+/// rules`.
 sealed interface Constraint {
 
   /// Returns why a parsed value is not allowed, phrased to follow the value in a sentence; empty if

@@ -1,28 +1,29 @@
 package io.millrace.observe.history;
-import io.millrace.listeners.request.ApiHandler;
-import io.millrace.protocol.message.ApiKey;
-import io.millrace.protocol.ApiMessage;
-import java.util.ArrayList;
+
 import io.millrace.broker.BrokerServices;
-import io.millrace.metadata.ClusterImage;
-import io.millrace.protocol.message.DescribeActivityRequest;
-import io.millrace.protocol.message.DescribeActivityResponse;
-import io.millrace.protocol.message.ErrorCode;
-import java.util.stream.IntStream;
-import java.util.List;
 import io.millrace.listeners.access.Operation;
-import java.util.Optional;
-import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.listeners.access.Permissions;
+import io.millrace.listeners.access.ResourceType;
 import io.millrace.listeners.metrics.RecentProducers;
+import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.Reply;
 import io.millrace.listeners.request.RequestContext;
-import io.millrace.listeners.access.ResourceType;
-import io.millrace.protocol.message.DescribeActivityResponse.TopicActivity;
-import io.millrace.protocol.message.DescribeActivityResponse.RecentProducer;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DescribeActivityRequest;
+import io.millrace.protocol.message.DescribeActivityResponse;
 import io.millrace.protocol.message.DescribeActivityResponse.GroupActivity;
 import io.millrace.protocol.message.DescribeActivityResponse.ListenerCertificate;
-import io.millrace.metadata.Topic;
+import io.millrace.protocol.message.DescribeActivityResponse.RecentProducer;
+import io.millrace.protocol.message.DescribeActivityResponse.TopicActivity;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Reports what topics and groups have lately done at this broker, for the lists and the alerts of
 /// the console. It leaves out what the user may not see. An API of Millrace's own.
@@ -98,7 +99,8 @@ public record DescribeActivityHandler(BrokerServices broker, Optional<Sampler> s
   }
 
   private void addProducers(Topic topic, TopicActivity.Builder described) {
-    RecentProducers producers = broker.observer().traffic().of(topic.name(), topic.id()).producers();
+    RecentProducers producers =
+        broker.observer().traffic().of(topic.name(), topic.id()).producers();
     described
         .hasMoreProducers(producers.hasMore(broker.observer().clock().wallMs()))
         .producers(

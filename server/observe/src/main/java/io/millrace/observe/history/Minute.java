@@ -2,8 +2,8 @@ package io.millrace.observe.history;
 
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.stream.IntStream;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// The values of the last steps that make a minute, oldest first.
 record Minute(List<Double> values) {

@@ -1,25 +1,25 @@
 package io.millrace.broker.api.access;
 
-import io.millrace.listeners.request.ApiHandler;
-import io.millrace.protocol.message.ApiKey;
-import io.millrace.protocol.ApiMessage;
 import io.millrace.listeners.access.Authorizer;
+import io.millrace.listeners.access.Operation;
+import io.millrace.listeners.access.ResourceType;
+import io.millrace.listeners.login.Principal;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.config.MaskRules;
+import io.millrace.metadata.config.TopicKeys;
+import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeMaskRequest;
 import io.millrace.protocol.message.DescribeMaskResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
-import io.millrace.metadata.config.MaskRules;
-import io.millrace.listeners.access.Operation;
 import java.util.Optional;
-import io.millrace.listeners.login.Principal;
-import io.millrace.listeners.request.Reply;
-import io.millrace.listeners.request.RequestContext;
-import io.millrace.listeners.access.ResourceType;
 import java.util.Set;
-import io.millrace.metadata.config.TopicKeys;
 import java.util.TreeSet;
 
 /// Tells the console which fields of a topic it hides from its user. That needs no permission,

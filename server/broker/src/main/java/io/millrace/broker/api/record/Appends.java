@@ -1,7 +1,7 @@
 package io.millrace.broker.api.record;
 
-import io.millrace.listeners.metrics.RecentProducers;
 import io.millrace.host.Deadline;
+import io.millrace.listeners.metrics.RecentProducers;
 import io.millrace.listeners.metrics.Traffic;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ErrorCode;
@@ -29,7 +29,11 @@ final class Appends {
   /// @param isAll whether the request has `acks=all`
   /// @param arrivedMs the time of the request
   Appends(
-      int topicCount, boolean isAll, Traffic traffic, RecentProducers.Sender sender, long arrivedMs) {
+      int topicCount,
+      boolean isAll,
+      Traffic traffic,
+      RecentProducers.Sender sender,
+      long arrivedMs) {
     this.sender = sender;
     this.arrivedMs = arrivedMs;
     this.isAll = isAll;

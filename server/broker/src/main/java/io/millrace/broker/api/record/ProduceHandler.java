@@ -1,9 +1,9 @@
 package io.millrace.broker.api.record;
 
-import io.millrace.listeners.metrics.RecentProducers;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.listeners.metrics.RecentProducers;
 import io.millrace.listeners.metrics.Traffic;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.BatchCheck;
@@ -93,7 +93,13 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       throws IOException, InterruptedException {
     short acks = request.acks();
     ProduceVerification.Verified verified = verification.verify(request, context);
-    Appends appends = new Appends(request.topicData().size(), acks == ACKS_ALL, traffic, RecentProducers.Sender.of(context), clock.wallMs());
+    Appends appends =
+        new Appends(
+            request.topicData().size(),
+            acks == ACKS_ALL,
+            traffic,
+            RecentProducers.Sender.of(context),
+            clock.wallMs());
     for (ProduceRequest.TopicProduceData topic : request.topicData()) {
       List<Append> ofTopic = new ArrayList<>(topic.partitionData().size());
       for (ProduceRequest.PartitionProduceData data : topic.partitionData()) {
