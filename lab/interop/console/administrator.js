@@ -66,6 +66,7 @@ await heading('orders');
 await fact('Schemas').getByRole('link', { name: 'orders-value' }).waitFor();
 await fact('Table').getByRole('link').click();
 await row('Tables', 'orders');
+assert.match(await command(), /^orders [^\n]*\n$/);
 await rowsOf('Tables').getByRole('link').click();
 await rows.first().getByRole('link', { name: 'schema 1' }).click();
 await heading('orders-value');
@@ -171,8 +172,9 @@ for (const name of ['by-form', 'by-command']) {
 }
 
 await tab('Actions');
-await fill('Fields, and for whom; empty for none', 'value.iban');
+await fill('Fields, and for whom; empty for none', 'value.iban except Group:finance Group:suport');
 await button('Save');
+await message('the cluster stores no Group:suport:');
 await fact('Masked').filter({ hasText: 'value.iban' }).waitFor();
 
 // A dry run says what would happen.
@@ -187,6 +189,7 @@ const problem = (title) => page.getByRole('list', { name: 'What needs attention'
 await eventually((soon) => problem('lag is high or growing').getByRole('link', { name: /^fraud-check .*growing/ }).waitFor(soon));
 await eventually((soon) => problem('lag is high or growing').getByRole('link', { name: /^billing .* h/ }).waitFor(soon));
 await eventually((soon) => problem('have no members').getByRole('link', { name: /^support-replay/ }).waitFor(soon));
+await problem('have no members').getByRole('link', { name: /^mailers/ }).waitFor();
 await problem('Leaders are unevenly spread: broker 1 leads').getByText('millrace cluster balance on').waitFor();
 await page.getByText('The checklist for production').click();
 for (const { check, status, remedy } of JSON.parse(await command(' -o json || true'))) {
@@ -194,6 +197,14 @@ for (const { check, status, remedy } of JSON.parse(await command(' -o json || tr
     await page.getByText(`docs/production.md#${check}`, { exact: true }).locator('..').filter({ hasText: remedy.split("'")[0] }).waitFor();
   }
 }
+
+// An export after the end of the session asks for a sign-in.
+await find('customers');
+await cell('Ada Lind');
+await page.context().clearCookies();
+await link('Export CSV');
+await signIn('admin', 'secret');
+await cell('Ada Lind');
 
 // What users wrote stays text, in pages and in commands.
 const markup = '-<img src=x onerror=alert(1)> $(exit 3) \'"?#/%';

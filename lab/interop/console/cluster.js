@@ -28,5 +28,18 @@ await link('single');
 await tab('Partitions');
 await row('Partitions', /^0none3.*unknown/);
 
+// The overview calls a cluster healthy only without findings and gaps, and only while its node answers.
+const verdicts = [[[], 'Nothing needs attention.'], [[{ unchecked: 'tls', why: 'down' }], 'Nothing that could be checked needs attention.'],
+  [[{ isRestricted: true }], 'Nothing that your ACLs let you see needs attention.']];
+for (const [found, verdict] of verdicts) {
+  await page.route(/api\/attention/, (route) => route.fulfill({ body: found.map((line) => `${JSON.stringify(line)}\n`).join('') }));
+  await open('Nodes');
+  await open('Overview');
+  await page.getByText(verdict).waitFor();
+}
+await page.route(/api\/attention/, () => {});
+await page.getByText('The state of the cluster is unknown').waitFor({ timeout: 120_000 });
+assert.equal(await page.getByText('needs attention.').count(), 0);
+
 assert.deepEqual(errors, []);
 await browser.close();

@@ -10,6 +10,7 @@ import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
         "Runs the checklist for production, and says what to change. Exits with 1 if a critical check fails or cannot be made.",
     mixinStandardHelpOptions = true)
 final class ClusterCheck extends AdminCommand {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String ROW = "%-13s%-19s%s%n";
 
   @Option(names = "-o", paramLabel = "FORMAT", description = "${COMPLETION-CANDIDATES}")
@@ -40,7 +42,7 @@ final class ClusterCheck extends AdminCommand {
     if (isJson && output != Output.table && output != Output.json) {
       throw usageError("--json", "cannot be combined with -o " + output);
     }
-    findings = Checklist.judge(Survey.of(client));
+    findings = Checklist.judge(Survey.of(client, PATIENCE));
     Output format = isJson ? Output.json : output;
     if (format == Output.table) {
       printText(out);

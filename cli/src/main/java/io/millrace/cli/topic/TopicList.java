@@ -6,8 +6,10 @@ import io.millrace.client.Client;
 import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.ops.cluster.ClusterActivity;
+import io.millrace.ops.cluster.Inventory;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.protocol.TopicPartition;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -56,7 +58,7 @@ public final class TopicList extends ClientCommand {
   private Output output = Output.table;
 
   @Override
-  public int run(Client client, PrintWriter out) {
+  public int run(Client client, PrintWriter out) throws IOException {
     Glob names = new Glob(pattern, ignoresCase);
     if (isDeleted) {
       return listDeleted(client, names, out);
@@ -98,8 +100,9 @@ public final class TopicList extends ClientCommand {
   }
 
   /// Returns the sizes in the object store of those topics that are tiered.
-  private static Map<String, Long> storeBytes(Client client, List<TopicView> topics) {
-    ClusterActivity activity = ClusterActivity.of(client);
+  private static Map<String, Long> storeBytes(Client client, List<TopicView> topics)
+      throws IOException {
+    ClusterActivity activity = ClusterActivity.of(Inventory.of(client, topics));
     return topics.stream()
         .map(TopicView::name)
         .filter(name -> activity.storeBytes(name) > 0)

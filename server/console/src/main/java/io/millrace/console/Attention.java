@@ -1,16 +1,14 @@
 package io.millrace.console;
 
 import io.millrace.client.Client;
-import io.millrace.client.admin.Caller;
-import io.millrace.client.internal.access.Machinery;
 import io.millrace.ops.alert.Alert;
 import io.millrace.ops.alert.AlertFacts;
 import io.millrace.ops.alert.Alerts;
 import io.millrace.ops.check.Check;
 import io.millrace.ops.check.Checklist;
 import io.millrace.ops.check.Finding;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.BrokerMode;
-import io.millrace.protocol.message.ApiKey;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -61,16 +59,7 @@ final class Attention {
     for (String gap : alerts.gaps()) {
       lines.add(new JsonLine().put("unchecked", "alerts").put("why", gap));
     }
-    lines.add(new JsonLine().put("isRestricted", isRestricted()));
-  }
-
-  /// ACLs hide topics and groups without saying so.
-  private boolean isRestricted() {
-    if (!Machinery.of(client).versions().has(ApiKey.DESCRIBE_CALLER)) {
-      return false;
-    }
-    Caller caller = client.admin().users().whoAmI();
-    return caller.hasAuthorizer() && caller.superUser().isEmpty();
+    lines.add(new JsonLine().put("isRestricted", ClusterOperations.of(client).isRestricted()));
   }
 
   /// @param isNews whether no alert has said the same

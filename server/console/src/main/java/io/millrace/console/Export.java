@@ -10,6 +10,7 @@ import io.millrace.rest.UserClients;
 import io.millrace.schema.text.JsonLine;
 import io.millrace.schema.text.Printable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
@@ -33,15 +34,7 @@ final class Export {
     HttpReply.Content content =
         out -> {
           try (UserClients.Lease lease = leases.get()) {
-            out.write(
-                (isCsv ? "\uFEFFpartition,offset,time,key,value,headers\r\n" : "")
-                    .getBytes(StandardCharsets.UTF_8));
-            new RecordSearch(lease, given)
-                .forEach(
-                    record ->
-                        out.write(
-                            (isCsv ? row(record) : RecordPrinter.json(record, false) + "\n")
-                                .getBytes(StandardCharsets.UTF_8)));
+            write(new RecordSearch(lease, given), isCsv, out);
           } catch (ClientException | IllegalArgumentException | HttpError e) {
             throw new IOException("the export has failed: " + e.getMessage(), e);
           }
@@ -52,6 +45,19 @@ final class Export {
         .with(
             "Content-Disposition",
             "attachment; filename=\"" + given.text("topic") + (isCsv ? ".csv\"" : ".jsonl\""));
+  }
+
+  /// CSV has keys and values in the chosen formats, and JSON as `produce` needs them.
+  static void write(RecordSearch search, boolean isCsv, OutputStream out) throws IOException {
+    out.write(
+        (isCsv ? "\uFEFFpartition,offset,time,key,value,headers\r\n" : "")
+            .getBytes(StandardCharsets.UTF_8));
+    search.forEach(
+        isCsv,
+        record ->
+            out.write(
+                (isCsv ? row(record) : RecordPrinter.json(record, false) + "\n")
+                    .getBytes(StandardCharsets.UTF_8)));
   }
 
   private static String row(DecodedRecord decoded) throws IOException {

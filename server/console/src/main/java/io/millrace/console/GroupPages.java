@@ -5,10 +5,13 @@ import io.millrace.client.admin.GroupDescription;
 import io.millrace.client.admin.GroupHistory;
 import io.millrace.coordinator.lag.PartitionLag;
 import io.millrace.ops.cluster.ClusterActivity;
+import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.ops.cluster.Inventory;
 import io.millrace.ops.lag.GroupCensus;
 import io.millrace.ops.lag.LagReport;
 import io.millrace.ops.lag.LagSample;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeActivityResponse.GroupActivity;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
@@ -27,12 +30,13 @@ final class GroupPages {
   private GroupPages() {}
 
   static void list(Client client, Lines lines) throws IOException {
-    write(GroupCensus.of(client), ClusterActivity.of(client), lines);
+    Inventory cluster = Inventory.of(client);
+    write(GroupCensus.of(cluster), ClusterActivity.of(cluster), lines);
   }
 
-  static void write(List<GroupCensus.Row> groups, ClusterActivity activity, Lines lines)
-      throws IOException {
-    for (GroupCensus.Row row : groups) {
+  /// Sends the groups, and then an error if those of some brokers are missing.
+  static void write(GroupCensus groups, ClusterActivity activity, Lines lines) throws IOException {
+    for (GroupCensus.Row row : groups.rows()) {
       GroupActivity recent = activity.groups().get(row.group().id());
       GroupCensus.TopicLag lag = row.total();
       lines.add(
@@ -52,6 +56,13 @@ final class GroupPages {
               .put("isGrowing", recent != null && recent.isGrowing())
               .put("seconds", lag.seconds())
               .put("behind", lag.records()));
+    }
+    requireComplete(groups);
+  }
+
+  static void requireComplete(GroupCensus groups) throws IOException {
+    if (!groups.gaps().isEmpty()) {
+      throw new IOException("Groups may be missing: " + String.join("; ", groups.gaps()));
     }
   }
 
@@ -115,6 +126,9 @@ final class GroupPages {
   /// Reports why a group has rebalanced, and which members dropped out.
   static void history(Client client, String id, Lines lines) throws IOException {
     GroupHistory history = client.admin().groups().history(id);
+    if (!ClusterOperations.of(client).has(ApiKey.GROUP_HISTORY)) {
+      throw new IOException("This cluster does not tell why a group has rebalanced.");
+    }
     for (Map.Entry<String, Long> cause : history.rebalances().entrySet()) {
       lines.add(new JsonLine().put("cause", cause.getKey()).put("count", cause.getValue()));
     }
@@ -132,7 +146,8 @@ final class GroupPages {
       throws IOException, InterruptedException {
     Masks masks = new Masks(client);
     LagReport report =
-        LagReport.of(client, id, LagSample.of(client, id), topic -> !masks.hidesKeys(topic));
+        LagReport.of(
+            client, id, LagSample.of(client, id), record -> !masks.of(record).covers("key"));
     String unknown =
         report.now().leaderless().stream()
             .map(partition -> "; " + partition + " has no leader, so its lag is unknown")

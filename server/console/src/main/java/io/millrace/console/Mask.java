@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -76,16 +77,22 @@ record Mask(SortedSet<String> fields) {
     Part key = hide(new Part(stored.key(), record.key()), paths("key"));
     Part value = hide(new Part(stored.value(), record.value()), paths("value"));
     List<List<String>> names = paths("header");
-    List<Header> headers =
-        stored.headers().stream()
-            .map(
-                header ->
-                    header.value() != null && rests(names, header.name()).contains(List.of())
-                        ? new Header(header.name(), HIDDEN_BYTES)
-                        : header)
-            .toList();
+    List<Header> headers = stored.headers().stream().map(header -> hide(header, names)).toList();
     return new DecodedRecord(
         DecodedRecord.with(stored, key.bytes, value.bytes, headers), key.decoded, value.decoded);
+  }
+
+  /// A path may go on from the name of a header into its JSON.
+  private static Header hide(Header header, List<List<String>> paths) {
+    List<String> name = steps(header.name());
+    List<List<String>> within =
+        rests(paths, header.name()).contains(List.of())
+            ? List.of(List.of())
+            : paths.stream()
+                .filter(path -> Collections.indexOfSubList(path, name) == 0)
+                .map(path -> path.subList(name.size(), path.size()))
+                .toList();
+    return new Header(header.name(), hide(new Part(header.value(), null), within).bytes);
   }
 
   @SuppressWarnings("ArrayRecordComponent") // parts are never compared

@@ -1,6 +1,9 @@
 package io.millrace.console;
 
 import io.millrace.client.Client;
+import io.millrace.client.admin.QueueStatus;
+import io.millrace.client.fetch.RecordStream;
+import io.millrace.host.Deadline;
 import io.millrace.ops.lag.LagSample;
 import io.millrace.ops.lag.QueueLag;
 import io.millrace.ops.lag.QueueReport;
@@ -8,9 +11,15 @@ import io.millrace.ops.queue.DeadLetterTopic;
 import io.millrace.ops.queue.Redrive;
 import io.millrace.ops.queue.RedriveOptions;
 import io.millrace.ops.queue.RedriveTally;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.schema.text.JsonLine;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Share groups: their lag, what holds them up, and their dead letters.
 final class QueuePages {
@@ -24,7 +33,7 @@ final class QueuePages {
     QueueLag lag = QueueLag.of(client, id, LagSample.led(client));
     QueueReport report =
         new QueueReport(
-            client.admin().groups().describe(id), lag.withoutKeys(new Masks(client)::hidesKeys));
+            client.admin().groups().describe(id), lag.withoutKeys(maskedBlockers(client, lag)));
     lines.add(new JsonLine().put("total", report.lag().records()));
     for (JsonLine partition : report.json()) {
       lines.add(partition);
@@ -32,6 +41,33 @@ final class QueuePages {
     for (QueueReport.Finding finding : report.findings()) {
       lines.add(new JsonLine().put("what", finding.what()).put("cure", finding.cure()));
     }
+  }
+
+  /// Returns the partitions that are held up by a record whose key is masked, or may be. Only its
+  /// headers tell whether a record is a dead letter from a masked topic.
+  private static Set<TopicPartition> maskedBlockers(Client client, QueueLag lag) {
+    Map<TopicPartition, Long> from = new TreeMap<>();
+    Map<TopicPartition, Long> to = new TreeMap<>();
+    lag.partitions()
+        .forEach(
+            (partition, each) -> {
+              QueueStatus.Blocker blocker = each.status().blocker();
+              if (blocker != null && blocker.key() != null) {
+                from.put(partition, blocker.offset());
+                to.put(partition, blocker.offset() + 1);
+              }
+            });
+    Set<TopicPartition> masked = new TreeSet<>(from.keySet());
+    Masks masks = new Masks(client);
+    Deadline deadline = client.in(Duration.ofSeconds(2));
+    try (RecordStream records = client.stream(from, to)) {
+      for (var record = records.next(deadline); record != null; record = records.next(deadline)) {
+        if (!masks.of(record).covers("key")) {
+          masked.remove(new TopicPartition(record.topic(), record.partition()));
+        }
+      }
+    }
+    return masked;
   }
 
   /// Sends the dead-letter topic of a group, if it has one.

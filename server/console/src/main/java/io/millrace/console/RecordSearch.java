@@ -105,10 +105,23 @@ final class RecordSearch {
         new JsonLine()
             .put("cursor", Cursor.format(records.rest()))
             .put("total", total)
-            .put("offline", offline));
+            .put("offline", offline)
+            .put(
+                "uncommitted",
+                cursor.isEmpty() && given.text("before", "").isEmpty() ? uncommitted() : 0));
     if (given.text("follow", "no").equals("yes")) {
       follow(ends, lines);
     }
+  }
+
+  /// Returns the offsets at the end of the topic that an open transaction hides.
+  private long uncommitted() {
+    Map<TopicPartition, Long> ends = client.admin().offsets().end(partitions);
+    // Asked later, the last stable offset is not below the end unless a transaction is open.
+    Map<TopicPartition, Long> stable = client.offsets().end(partitions);
+    return partitions.stream()
+        .mapToLong(each -> Math.max(0, ends.getOrDefault(each, 0L) - stable.getOrDefault(each, 0L)))
+        .sum();
   }
 
   /// Sends one page of a partition from the offset `at` on, oldest first. It ignores the filter.
@@ -167,16 +180,20 @@ final class RecordSearch {
   }
 
   /// Passes on all selected records, in the order of each partition.
-  void forEach(Receiver receiver) throws IOException {
+  ///
+  /// @param isFormatted whether keys and values are in the chosen formats
+  void forEach(boolean isFormatted, Receiver receiver) throws IOException {
     try (RecordStream records =
         client.stream(position("since", "start"), position("before", "end"))) {
       while (!records.isAtEnd()) {
         lease.checkUser();
         lease.releaseRecords();
         StoredRecord<byte[], byte[]> record = records.next(client.in(Duration.ofSeconds(1)));
-        DecodedRecord decoded = record == null ? null : views.of(record).shown();
-        if (decoded != null && (filter.isEmpty() || filter.test(decoded))) {
-          receiver.accept(decoded);
+        if (record != null) {
+          RecordViews.View view = views.of(record);
+          if (filter.isEmpty() || filter.test(view.shown())) {
+            receiver.accept(isFormatted ? view.shown() : views.unformatted(record, view));
+          }
         }
       }
     }

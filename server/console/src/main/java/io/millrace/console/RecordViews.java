@@ -28,6 +28,16 @@ final class RecordViews {
   }
 
   View of(StoredRecord<byte[], byte[]> record) throws IOException {
+    return of(record, formats);
+  }
+
+  /// Returns the record without the chosen formats, whose text would be produced as other bytes.
+  DecodedRecord unformatted(StoredRecord<byte[], byte[]> record, View view) throws IOException {
+    RecordFormats none = new RecordFormats(ByteFormat.auto, ByteFormat.auto);
+    return (formats.equals(none) ? view : of(record, none)).shown();
+  }
+
+  private View of(StoredRecord<byte[], byte[]> record, RecordFormats formats) throws IOException {
     Mask mask = masks.of(record);
     // A mask finds fields in JSON, and not in the hex of it.
     RecordFormats allowed =

@@ -2,6 +2,7 @@ package io.millrace.console;
 
 import io.millrace.client.Client;
 import io.millrace.ops.cluster.ClusterActivity;
+import io.millrace.ops.cluster.Inventory;
 import io.millrace.ops.lag.GroupCensus;
 import io.millrace.protocol.message.DescribeActivityResponse.RecentProducer;
 import io.millrace.schema.Registry;
@@ -16,8 +17,7 @@ final class TopicLinks {
 
   /// Sends the topic's line of the list, and one with the fields that are masked for the user.
   static void summary(Client client, String topic, Lines lines) throws IOException {
-    TopicPages.summarize(
-        client, List.of(client.describe(topic)), ClusterActivity.of(client, topic), lines);
+    TopicPages.summarize(Inventory.of(client, List.of(client.describe(topic))), topic, lines);
     lines.add(
         new JsonLine()
             .put(
@@ -26,15 +26,14 @@ final class TopicLinks {
   }
 
   static void consumers(Client client, String topic, Lines lines) throws IOException {
-    GroupPages.write(
-        GroupCensus.ofTopic(client, client.describe(topic).name()),
-        ClusterActivity.of(client),
-        lines);
+    Inventory cluster = Inventory.of(client, List.of(client.describe(topic)));
+    GroupPages.write(GroupCensus.ofTopic(cluster, topic), ClusterActivity.of(cluster), lines);
   }
 
   /// Sends the producers, and then a line that says whether they are all.
   static void producers(Client client, String topic, Lines lines) throws IOException {
-    ClusterActivity activity = ClusterActivity.of(client, client.describe(topic).name());
+    ClusterActivity activity =
+        ClusterActivity.of(Inventory.of(client, List.of(client.describe(topic))), topic);
     for (RecentProducer producer : activity.topic(topic).producers()) {
       lines.add(
           new JsonLine()

@@ -10,8 +10,10 @@ import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.ops.cluster.ClusterActivity;
+import io.millrace.ops.cluster.Inventory;
 import io.millrace.ops.offset.Partitions;
 import io.millrace.ops.offset.Position;
+import io.millrace.ops.offset.TopicFigures;
 import io.millrace.ops.text.SettingUnits;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeActivityResponse.TopicActivity;
@@ -31,16 +33,16 @@ final class TopicPages {
   private TopicPages() {}
 
   static void list(Client client, Lines lines) throws IOException {
-    summarize(client, client.admin().topics().list(), ClusterActivity.of(client), lines);
+    summarize(Inventory.of(client), "", lines);
   }
 
   /// Sends a line for each topic, with its size and its rates.
-  static void summarize(
-      Client client, List<TopicView> topics, ClusterActivity activity, Lines lines)
-      throws IOException {
-    Map<TopicPartition, Long> sizes = client.admin().topics().sizes();
-    Map<TopicPartition, Long> records = Partitions.records(client, topics);
-    for (TopicView topic : topics) {
+  ///
+  /// @param only the name of the only topic, or empty
+  static void summarize(Inventory cluster, String only, Lines lines) throws IOException {
+    TopicFigures figures = TopicFigures.of(cluster);
+    ClusterActivity activity = ClusterActivity.of(cluster, only);
+    for (TopicView topic : cluster.topics()) {
       TopicActivity rates = activity.topic(topic.name());
       lines.add(
           new JsonLine()
@@ -48,9 +50,10 @@ final class TopicPages {
               .put("isInternal", topic.isInternal())
               .put("partitions", topic.partitions().size())
               .put("replicas", topic.partition(0).replicas().size())
-              .put("records", Partitions.sum(topic, records))
+              .put("records", figures.records(topic))
+              .put("uncounted", figures.uncounted(topic))
               .put("offline", topic.partitions().stream().filter(each -> each.leader() < 0).count())
-              .put("bytes", Partitions.bytes(topic, sizes))
+              .put("bytes", Partitions.bytes(topic, figures.sizes()))
               .put("storeBytes", activity.storeBytes(topic.name()))
               .raw("recordsIn", Rates.json(activity, rates.recordsIn()))
               .raw("bytesIn", Rates.json(activity, rates.bytesIn()))
@@ -86,11 +89,9 @@ final class TopicPages {
 
   static void partitions(Client client, String name, Lines lines) throws IOException {
     TopicView topic = client.describe(name);
-    List<TopicPartition> led = Partitions.withLeader(List.of(topic));
-    Map<TopicPartition, Long> sizes = client.admin().topics().sizes();
-    Map<TopicPartition, Long> starts = client.admin().offsets().start(led);
-    Map<TopicPartition, Long> ends = client.admin().offsets().end(led);
-    List<Long> stored = ClusterActivity.of(client, name).topic(name).storeBytes();
+    Inventory cluster = Inventory.of(client, List.of(topic));
+    TopicFigures figures = TopicFigures.of(cluster);
+    List<Long> stored = ClusterActivity.of(cluster, name).topic(name).storeBytes();
     for (TopicPartition each : Partitions.of(topic)) {
       TopicView.Partition partition = topic.partition(each.partition());
       lines.add(
@@ -99,9 +100,9 @@ final class TopicPages {
               .put("leader", partition.leader())
               .put("replicas", partition.replicas().toString())
               .put("inSync", partition.inSync().toString())
-              .put("start", starts.getOrDefault(each, UNKNOWN))
-              .put("end", ends.getOrDefault(each, UNKNOWN))
-              .put("bytes", sizes.getOrDefault(each, UNKNOWN))
+              .put("start", figures.starts().getOrDefault(each, UNKNOWN))
+              .put("end", figures.ends().getOrDefault(each, UNKNOWN))
+              .put("bytes", figures.sizes().getOrDefault(each, UNKNOWN))
               .put(
                   "storeBytes",
                   each.partition() < stored.size() ? stored.get(each.partition()) : 0));

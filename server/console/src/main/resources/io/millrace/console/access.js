@@ -1,12 +1,11 @@
 // Users and ACLs.
 import { aclList, loadAcls } from './acls.js';
 import { all, change } from './api.js';
-import { flag, operand, showCommand } from './command.js';
+import { flag, grep, operand, showCommand } from './command.js';
 import { attempt, button, element, field, form, main, say, title } from './dom.js';
 import { list } from './list.js';
 
 export async function showAccess() {
-  showCommand('acl', 'list');
   const users = list('Users', [
     ['User', (line) => line.user, 'name', (line) => line.user],
     ['Mechanisms', (line) => line.logins],
@@ -41,8 +40,9 @@ export async function showAccess() {
     await change('delete-rule', line);
     await load();
   };
-  const rules = aclList(['', (line) => button('Delete', () => deleteRule(line),
-    { 'aria-label': `Delete the ACL that says ${line.user} ${line.isAllowed ? 'may' : 'may not'} ${line.operation} ${line.resource}` })]);
+  const rules = aclList([['', (line) => button('Delete', () => deleteRule(line),
+    { 'aria-label': `Delete the ACL that says ${line.user} ${line.isAllowed ? 'may' : 'may not'} ${line.operation} ${line.resource}` })]],
+  (text) => showCommand('acl', 'list', grep(text)));
   const [userLabel, user] = field('User', { required: true, autocomplete: 'off' });
   const [passwordLabel, password] = field('Password', { type: 'password', required: true, autocomplete: 'new-password' });
   const [whoLabel, who] = field('Principal; * for all', { required: true, placeholder: 'alice or Group:ops', autocomplete: 'off' });

@@ -13,14 +13,15 @@ function resource(text) {
     ? element('a', { href: `#/${kind}s?${new URLSearchParams({ q: name.slice(0, -1) })}` }, text) : link(kind, name, {}, text);
 }
 
-export const aclList = (...more) => list('ACLs', [
+/** @param more further columns */
+export const aclList = (more = [], onChange = undefined) => list('ACLs', [
   ['Principal', (line) => line.user, 'name', (line) => `${line.user} ${line.resource} ${line.operation}`],
   ['Permission', (line) => (line.isAllowed ? badge('allow', 'good') : badge('deny', 'alarm')), '', (line) => Number(line.isAllowed)],
   ['Operation', (line) => line.operation, '', (line) => line.operation],
   ['Resource', (line) => resource(line.resource), '', (line) => line.resource],
   ['Host', (line) => (line.host === '*' ? 'any' : line.host)],
   ...more,
-], { id: 'acls', text: (line) => `${line.user} ${line.operation} ${line.resource}`, sort: 'Principal', empty: 'There are none.' });
+], { id: 'acls', text: (line) => `${line.user} ${line.operation} ${line.resource}`, sort: 'Principal', empty: 'There are none.', onChange });
 
 /** Returns the ACLs, and explains a cluster without an authorizer. */
 export const loadAcls = (of) => all('rules', of).catch((failure) => {

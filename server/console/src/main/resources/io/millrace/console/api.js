@@ -1,5 +1,8 @@
 // Requests to the server, which responds with lines of JSON.
 
+/** Longer than a node waits for other nodes. */
+const SILENCE_MS = 15_000;
+
 /** Cancels the requests of the current page. */
 let visit = new AbortController();
 
@@ -63,10 +66,15 @@ export async function* lines(path, parameters = {}, body = undefined, signal = v
   }
 }
 
+/** Returns all lines. A failure has those that came before it as `rows`. */
 export async function all(path, parameters, signal = visit.signal) {
   const rows = [];
-  for await (const line of lines(path, parameters, undefined, signal)) {
-    rows.push(line);
+  try {
+    for await (const line of lines(path, parameters, undefined, signal)) {
+      rows.push(line);
+    }
+  } catch (failure) {
+    throw Object.assign(failure, { rows });
   }
   return rows;
 }
@@ -76,9 +84,17 @@ export async function repeat(work, onFailure, intervalMs = 10_000) {
   const { signal } = visit;
   for (let isFirst = true; !signal.aborted; isFirst = false) {
     if (isFirst || !document.hidden) {
+      // What the page shows must not pass for current while the node is silent.
+      const timer = setTimeout(() => signal.aborted || onFailure(new Error('The node does not respond.')), SILENCE_MS);
       await work().catch((failure) => failure.name === 'AbortError' || onFailure(failure));
+      clearTimeout(timer);
     }
-    await new Promise((resolve) => setTimeout(resolve, intervalMs));
+    const pause = new AbortController();
+    await new Promise((resolve) => {
+      setTimeout(resolve, intervalMs);
+      document.addEventListener('visibilitychange', resolve, { signal: pause.signal });
+    });
+    pause.abort();
   }
 }
 

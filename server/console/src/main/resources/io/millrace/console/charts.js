@@ -191,7 +191,9 @@ export function charts(title, wanted) {
     seconds = range.value;
     load();
   });
-  repeat(load, reportError);
+  repeat(load, (failure) => {
+    note.textContent = failure.message;
+  });
   return element('section', {}, element('div', { class: 'row heading' }, element('h2', {}, title), rangeLabel),
     note, element('div', { class: 'charts' }, ...figures.map((each) => each.node)));
 }

@@ -14,12 +14,18 @@ export const flag = (name, value) => {
 /** Returns the arguments of a list command for the text of a search box. */
 export const matching = (text) => (text ? [operand(`*${text}*`), '--ignore-case'] : []);
 
-export function showCommand(...words) {
+/** Returns the end of a command that keeps the lines with the text of a search box, for commands without a pattern. */
+export const grep = (text) => ({
+  pipe: text && ` | grep -i -e ${shellWord(text.replace(/[.^$[\\]/g, '\\$&').replaceAll('*', '.*').replaceAll('?', '.'))}`,
+});
+
+export function showCommand(...given) {
+  const words = given.filter((word) => word.pipe === undefined);
   const isOperand = (word) => word.operand !== undefined;
   const ordered = words.some((word) => word.operand?.startsWith('-'))
     ? [...words.filter((word) => !isOperand(word)), '--', ...words.filter(isOperand)] : words;
   const text = ordered.map((word) => shellWord(String(word.operand ?? word))).join(' ');
-  document.getElementById('command').textContent = text && `bin/millrace ${text}`;
+  document.getElementById('command').textContent = text && `bin/millrace ${text}${given.at(-1).pipe ?? ''}`;
 }
 
 /** Adds the zone to a time that names none: the console reads it as UTC, and a command as local time. */

@@ -50,7 +50,12 @@ function memberSection(group) {
   departures.node.hidden = true;
   return section('Members', async () => {
     members.show(await all('members', { group }));
-    const history = await all('history', { group });
+    const history = await all('history', { group }).catch((failure) => {
+      rebalances.textContent = failure.message;
+    });
+    if (!history) {
+      return;
+    }
     const causes = history.filter((line) => line.cause);
     rebalances.textContent = causes.length
       ? `Rebalances: ${causes.map((line) => `${line.cause.replaceAll('_', ' ')} ${line.count}`).join(', ')}.`

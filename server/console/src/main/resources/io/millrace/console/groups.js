@@ -24,6 +24,15 @@ export const GROUP_COLUMNS = [
   ['Lag in time', (line) => orDash(line.seconds * 1000, duration), 'number', (line) => line.seconds],
 ];
 
+/** Returns the groups that the brokers have told. If some are missing, it says so above `node`. */
+export const groupLines = (path, parameters, node) => all(path, parameters).catch((failure) => {
+  if (!failure.rows?.length) {
+    throw failure;
+  }
+  node.before(element('p', { class: 'card warning', role: 'alert' }, failure.message));
+  return failure.rows;
+});
+
 export async function showGroups(onlyQueues = false) {
   const name = onlyQueues ? 'Queues' : 'Groups';
   const groups = list(name, GROUP_COLUMNS.filter(([column]) => !onlyQueues || !['Type', 'Records/s', 'Lag in time'].includes(column)), {
@@ -36,6 +45,6 @@ export async function showGroups(onlyQueues = false) {
   });
   main.replaceChildren(title(name), groups.node);
   const wanted = (lines) => lines.filter((line) => !onlyQueues || line.type.toLowerCase() === 'share');
-  await groups.load(all('groups').then(wanted), async () =>
+  await groups.load(groupLines('groups', {}, groups.node).then(wanted), async () =>
     wanted(await all('names', { of: 'groups' })).map((line) => ({ group: line.name })));
 }

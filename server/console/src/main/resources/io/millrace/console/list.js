@@ -61,6 +61,8 @@ export function list(caption, columns, { text, sort = '', empty, id = '', filter
   const status = element('span', { class: 'quiet', 'aria-live': 'polite' });
   const turn = (label, pages) => button(label, () => {
     change({ page: state.page + pages });
+    // The button that was pressed is disabled on the first or the last page.
+    [previous, next].find((each) => !each.disabled && (previous.disabled || next.disabled))?.focus({ preventScroll: true });
     node.scrollIntoView({ block: 'start' });
   }, { 'aria-label': `${label} page of ${caption}` });
   const previous = turn('Previous', -1);

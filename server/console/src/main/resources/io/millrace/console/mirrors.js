@@ -1,6 +1,6 @@
 // The mirrors of other clusters, with the state and the lag of their topics.
 import { all, repeat } from './api.js';
-import { showCommand } from './command.js';
+import { grep, showCommand } from './command.js';
 import { badge, element, link, main, orDash, table, title } from './dom.js';
 import { count, duration } from './format.js';
 import { list } from './list.js';
@@ -9,7 +9,6 @@ const TICK_MS = 5000;
 const MAX_NOTES = 100;
 
 export function showMirrors() {
-  showCommand('mirror', 'status');
   const state = element('p', { class: 'card quiet empty', hidden: true });
   const mirrors = table('Mirrors', [
     ['Mirror', (line) => line.mirror],
@@ -23,7 +22,12 @@ export function showMirrors() {
     ['Lag', (line) => orDash(line.lag), 'number', (line) => line.lag],
     ['Lag in time', (line) => orDash(line.lagMs, duration), 'number', (line) => line.lagMs],
     ['Problem', (line) => line.problem],
-  ], { text: (line) => line.topic, sort: 'State', empty: 'No topic is mirrored yet.' });
+  ], {
+    text: (line) => line.topic,
+    sort: 'State',
+    empty: 'No topic is mirrored yet.',
+    onChange: (text) => showCommand('mirror', 'status', grep(text)),
+  });
   const findings = element('ul', { class: 'findings' });
   const body = element('div', { hidden: true }, mirrors.node, findings, element('h2', {}, 'Topics'), topics.node);
   const notes = (line) => [

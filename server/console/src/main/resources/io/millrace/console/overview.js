@@ -39,6 +39,7 @@ export function showOverview() {
     const nodes = found.filter((line) => 'node' in line);
     const disks = nodes.flatMap((line) => line.disks);
     failure.hidden = true;
+    totals.hidden = brokers.node.hidden = false;
     totals.replaceChildren(...[
       ['Brokers serving', `${nodes.filter((line) => line.state === 'serving').length} of ${nodes.length}`],
       ['Topics', number.format(cluster.topics)],
@@ -49,5 +50,8 @@ export function showOverview() {
     if (!brokers.node.querySelector('a:focus')) {
       brokers.replace(nodes);
     }
-  }, (error) => Object.assign(failure, { hidden: false, textContent: `The brokers cannot be listed: ${error.message}` }));
+  }, (error) => {
+    Object.assign(failure, { hidden: false, textContent: `The brokers cannot be listed: ${error.message}` });
+    totals.hidden = brokers.node.hidden = true;
+  });
 }

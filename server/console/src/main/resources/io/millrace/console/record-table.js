@@ -1,5 +1,6 @@
 // The table of records. A key or a value of the server is null, or has `text` or `base64`, and
 // `shown` if it was read in a chosen format.
+import { parameter } from './address.js';
 import { badge, button, copyText, element, link, say, table } from './dom.js';
 import { number, size, utc } from './format.js';
 import { jsonTree } from './json-tree.js';
@@ -39,7 +40,7 @@ export function recordTable(topic, edit) {
   };
   const records = table('Records', [
     ['Time (UTC)', (line) => utc(line.timeMs), 'nowrap time'],
-    ['Partition@offset', (line) => link('topic', topic, { partition: line.partition, at: line.offset }, place(line)), 'nowrap place'],
+    ['Partition@offset', (line) => link('topic', topic, { partition: line.partition, at: line.offset, keys: parameter('keys'), values: parameter('values') }, place(line)), 'nowrap place'],
     ['Key', (line) => data(line.key ? 'key' : 'key absent', line.key, element('span', { class: 'none' }, 'none'))],
     ['Value', (line) => data('value', line.value, badge('tombstone', 'warning'))],
     ['Headers', (line) => element('td', { class: 'data headers' }, element('div', {}, shortened(headerLines(line.headers))))],

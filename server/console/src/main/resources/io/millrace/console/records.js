@@ -27,7 +27,9 @@ function selectionForm(onSubmit) {
   const [followLabel, follow] = field('follow', { type: 'checkbox', checked: parameter('follow') === 'yes' }, 'check');
   const usual = (input) => (input instanceof HTMLSelectElement ? 'auto' : '');
   Object.entries(fields).forEach(([name, [, input]]) => {
-    input.value = parameter(name, usual(input));
+    // A page from an offset on has no filter.
+    const isUnused = parameter('at') && ['find', 'where', 'since', 'before'].includes(name);
+    input.value = isUnused ? '' : parameter(name, usual(input));
   });
   const [[findLabel], ...others] = Object.values(fields);
   const more = element('div', { class: 'more' }, ...others.map(([label]) => label), followLabel);
@@ -59,6 +61,15 @@ function toggle(text, panel) {
   return [node, () => show(true)];
 }
 
+/** A download that is refused fails in silence, so this first asks whether the session has ended. */
+function startExport(event) {
+  event.preventDefault();
+  attempt(async () => {
+    await all('session');
+    element('a', { href: event.target.href, download: true }).click();
+  });
+}
+
 export function showRecords(topic, section) {
   const selection = selectionForm(() => go({}));
   const [keyLabel, key] = field('Newest record with the key', { required: true, autocomplete: 'off', value: parameter('key') }, 'wide');
@@ -74,7 +85,7 @@ export function showRecords(topic, section) {
   const status = element('span', { class: 'quiet', role: 'status' });
   const bar = element('progress', { hidden: true, 'aria-label': 'Records searched' });
   const exports = [['jsonl', 'Export JSON lines'], ['csv', 'Export CSV']]
-    .map(([format, text]) => [format, element('a', { download: true }, text)]);
+    .map(([format, text]) => [format, element('a', { download: true, onclick: startExport }, text)]);
 
   let reading = new AbortController();
   /** What the two buttons for paging do; undefined where there is no such page. */
@@ -142,6 +153,7 @@ export function showRecords(topic, section) {
         bar.hidden = true;
         status.textContent = `${number.format(records.rows.length)} shown of ${count(line.total, cursors.length > 1 ? 'older record' : 'record')}.`
           + (line.offline ? ` ${count(line.offline, 'offline partition is', 'offline partitions are')} left out.` : '')
+          + (line.uncommitted ? ` An open transaction holds back ${count(line.uncommitted, 'newer offset')}.` : '')
           + (follows ? ' Following.' : '');
       }
     }
@@ -154,6 +166,8 @@ export function showRecords(topic, section) {
       if ('offset' in line) {
         offsets.push(line.offset);
         records.add(line);
+      } else if (line.isWaiting) {
+        status.textContent = 'Waiting for the records. Their broker, or the object store, is slow or does not respond.';
       } else if ('end' in line) {
         const jump = (offset) => () => go({ partition, at: offset });
         offer({

@@ -40,6 +40,7 @@ export function resetForm(group, onChange) {
   const discard = () => {
     edits++;
     preview.hidden = true;
+    showCommand('group', 'lag', operand(group));
   };
   const fields = form(async () => {
     discard();

@@ -1,7 +1,7 @@
 // The search box in the header, which finds any topic, group or subject.
 import { address } from './address.js';
 import { lines } from './api.js';
-import { badge, element } from './dom.js';
+import { badge, element, main } from './dom.js';
 import { number } from './format.js';
 import { matcher } from './list.js';
 
@@ -22,7 +22,7 @@ export function startSearch() {
 
   const go = (found) => {
     box.value = '';
-    box.blur();
+    main.focus({ preventScroll: true });
     location.hash = found.href;
   };
   const render = () => {
@@ -60,7 +60,7 @@ export function startSearch() {
         state.names.push({ name, kind, href: address(page, name) });
       }
     } catch (failure) {
-      state.failure = `The ${of} are left out: ${failure.message}`;
+      state.failure = state.names.length ? failure.message : `The ${of} are left out: ${failure.message}`;
     }
     state.isLoading = false;
     if (!signal.aborted) {
@@ -99,7 +99,7 @@ export function startSearch() {
       }
     } else if (event.key === 'Escape') {
       box.value = '';
-      box.blur();
+      main.focus({ preventScroll: true });
     }
   });
   // A click on a result must not take the focus, which would close the list first.

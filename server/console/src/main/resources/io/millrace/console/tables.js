@@ -1,6 +1,6 @@
 // The Iceberg tables of topics, with their lag and their bad records.
 import { all, repeat } from './api.js';
-import { showCommand } from './command.js';
+import { grep, showCommand } from './command.js';
 import { badge, element, link, main, orDash, title } from './dom.js';
 import { duration, number, size } from './format.js';
 import { list } from './list.js';
@@ -8,7 +8,6 @@ import { list } from './list.js';
 const TICK_MS = 5000;
 
 export function showTables() {
-  showCommand('table', 'status');
   const failure = element('p', { class: 'card alarm', hidden: true });
   const tables = list('Tables', [
     ['Table', (line) => line.table, 'name', (line) => line.table],
@@ -22,7 +21,12 @@ export function showTables() {
     ['Bad records', (line) => orDash(line.bad), 'number', (line) => line.bad],
     ['Missed offsets', (line) => orDash(line.missed), 'number', (line) => line.missed],
     ['Problem', (line) => line.problem],
-  ], { text: (line) => `${line.table} ${line.topic}`, sort: 'State', empty: 'No topic has a table. Set table.enable=true on one.' });
+  ], {
+    text: (line) => `${line.table} ${line.topic}`,
+    sort: 'State',
+    empty: 'No topic has a table. Set table.enable=true on one.',
+    onChange: (text) => showCommand('table', 'status', grep(text)),
+  });
   main.replaceChildren(title('Tables'), failure, tables.node,
     element('p', { class: 'quiet' }, "Engines attach to /iceberg at a broker's HTTP address."));
   repeat(async () => {

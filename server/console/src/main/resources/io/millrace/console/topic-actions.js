@@ -9,6 +9,15 @@ const MASK = 'console.mask';
 const card = (heading, text, content) =>
   element('section', { class: 'card action' }, element('h2', {}, heading), element('p', { class: 'quiet' }, text), content);
 
+/** A rule for a misspelt name would mask nobody. Without the permission to list users, none is reported. */
+async function unknownPrincipals(rules) {
+  const named = [...rules.matchAll(/"((?:User|Group):[^"]+)"|(?:User|Group):[^\s,;"]+/g)].map(([word, quoted]) => quoted ?? word);
+  return Promise.all([all('users'), all('memberships')]).then(([users, memberships]) => {
+    const known = ['User:*', ...[...users, ...memberships].map((line) => `User:${line.user}`), ...memberships.map((line) => `Group:${line.group}`)];
+    return [...new Set(named)].filter((name) => !known.includes(name));
+  }, () => []);
+}
+
 function maskForm(topic, onChange) {
   const [label, rules] = field('Fields, and for whom; empty for none',
     { placeholder: 'value.email, header.token for Group:support except User:ann', autocomplete: 'off', spellcheck: 'false', disabled: true }, 'wide');
@@ -25,7 +34,10 @@ function maskForm(topic, onChange) {
     showCommand('topic', value ? 'set' : 'unset', operand(topic), operand(value ? `${MASK}=${value}` : MASK));
     await change('set', { topic, name: MASK, value });
     await onChange();
-    say(value ? 'The fields are masked.' : 'No field is masked.');
+    const unknown = await unknownPrincipals(value);
+    say(!value ? 'No field is masked.' : `The mask is saved.${unknown.length
+      ? ` But the cluster stores no ${unknown.join(' and no ')}: check the spelling, unless a provider or a certificate names them.` : ''}`,
+    unknown.length > 0);
   }, label, save);
 }
 

@@ -3,7 +3,7 @@ import { aclSection } from './acls.js';
 import { all } from './api.js';
 import { element, section } from './dom.js';
 import { ago, number, utc } from './format.js';
-import { GROUP_COLUMNS } from './groups.js';
+import { GROUP_COLUMNS, groupLines } from './groups.js';
 import { list } from './list.js';
 
 export function showClients(topic, parent) {
@@ -31,7 +31,7 @@ export function showClients(topic, parent) {
       .filter(Boolean).join(' ');
   };
   parent.replaceChildren(
-    section('Consumers', async () => consumers.show(await all('consumers', { topic })), consumers.node),
+    section('Consumers', async () => consumers.show(await groupLines('consumers', { topic }, consumers.node)), consumers.node),
     section('Recent producers', loadProducers, producers.node, note),
     aclSection({ topic }));
 }

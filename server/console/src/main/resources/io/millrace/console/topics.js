@@ -18,7 +18,7 @@ export function sizeOf(line) {
     : element('span', { title: `${size(line.bytes)} on disks, ${stored}` }, badge('tiered'), ` ${size(totalBytes(line))}`);
 }
 
-export const recordsOf = (line) => (line.offline ? 'at least ' : '') + number.format(line.records);
+export const recordsOf = (line) => (line.uncounted ? 'at least ' : '') + number.format(line.records);
 
 export async function showTopics() {
   const topics = list('Topics', [

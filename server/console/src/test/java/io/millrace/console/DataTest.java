@@ -93,6 +93,28 @@ final class DataTest {
   }
 
   @Test
+  void anExportForProduceKeepsTheBytesThatAFormatShows() throws Exception {
+    visitor.call("POST create-topic?topic=t", "");
+    visitor.call("POST send?topic=t", "{'key':{'base64':'/////g=='},'value':1}");
+    String query = "topic=t&keys=integer&where=key=-2&format=";
+    assertThat(visitor.export(query + "csv")).contains("-2'");
+    assertThat(visitor.export(query + "jsonl")).contains("'key':{'base64':'/////g=='}");
+  }
+
+  @Test
+  void aPageCountsWhatAnOpenTransactionHides() throws Exception {
+    try (Transactions transactions = broker.client().transactions("app")) {
+      Topic<String, String> topic = broker.client().topic("t");
+      transactions.run(
+          transaction -> {
+            transaction.send(topic, "k", "v").join();
+            assertThat(visitor.call("POST page?topic=t", ""))
+                .contains("'total':0,", "'uncommitted':1}");
+          });
+    }
+  }
+
+  @Test
   void aTopicHasItsOwnSubjectsAndNotThoseOfALongerName() throws Exception {
     for (String subject : List.of("t-key", "t-shop.Order", "t-eu-value", "u-value")) {
       visitor.call("POST add-schema?subject=" + subject, "{'schema':'\\'int\\''}");

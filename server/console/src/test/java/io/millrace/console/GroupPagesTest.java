@@ -5,17 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.Client;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.record.NewRecord;
+import io.millrace.host.Net;
+import io.millrace.ops.cluster.ClusterActivity;
+import io.millrace.ops.cluster.Inventory;
 import io.millrace.ops.lag.GroupCensus;
 import io.millrace.ops.lag.GroupLags;
 import io.millrace.ops.lag.LagSample;
 import io.millrace.ops.offset.GroupPosition;
+import io.millrace.ops.offset.TopicFigures;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.test.TestBroker;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +54,7 @@ final class GroupPagesTest {
         new GroupPosition(client.admin(), "group-" + i, i % 100 == 0).seek(offsets);
       }
       GroupLags oracle = new GroupLags(client);
-      List<GroupCensus.Row> rows = GroupCensus.of(client);
+      List<GroupCensus.Row> rows = GroupCensus.of(Inventory.of(client)).rows();
       assertThat(rows).extracting(GroupCensus.Row::group).isEqualTo(client.admin().groups().list());
       for (GroupCensus.Row row : rows) {
         assertThat(row.total().records())
@@ -56,7 +63,7 @@ final class GroupPagesTest {
             .isEqualTo(oracle.total(row.group()).records());
         assertThat(row.members()).as("%s", row).isZero();
       }
-      assertThat(GroupCensus.ofTopic(client, "b"))
+      assertThat(GroupCensus.ofTopic(Inventory.of(client), "b").rows())
           .extracting(row -> row.group().id() + " " + row.total().records())
           .isEqualTo(
               rows.stream()
@@ -67,6 +74,34 @@ final class GroupPagesTest {
                               + " "
                               + Objects.requireNonNull(row.topics().get("b")).records())
                   .toList());
+    }
+  }
+
+  /// Without a controller a dead broker stays in the metadata.
+  @Test
+  @Tag("slow")
+  void listsAnswerWhileABrokerDoesNot() throws Exception {
+    try (TestBroker cluster = TestBroker.start()) {
+      Client client = cluster.client();
+      client.topic("news").send("a", "b");
+      client.admin().groups().seek("readers", Map.of(new TopicPartition("news", 0), 0L));
+      Inventory known = Inventory.of(client);
+      SortedMap<Integer, Net.Endpoint> brokers = new TreeMap<>(known.brokers());
+      try (TestBroker other = TestBroker.start()) {
+        brokers.put(9, Inventory.of(other.client()).brokers().firstEntry().getValue());
+      }
+      Inventory withDead = new Inventory(client, brokers, known.topics());
+
+      cluster.fail(ApiKey.LIST_GROUPS, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 1);
+      GroupCensus groups = GroupCensus.of(withDead);
+
+      assertThat(groups.rows()).singleElement().matches(row -> row.total().records() == 1);
+      assertThat(groups.gaps())
+          .singleElement()
+          .asString()
+          .startsWith("cannot describe the groups of broker 9");
+      assertThat(TopicFigures.of(withDead).records(client.describe("news"))).isOne();
+      assertThat(ClusterActivity.of(withDead).silent()).hasSize(1);
     }
   }
 

@@ -69,6 +69,19 @@ final class MaskTest {
         .hasToString("[X-Token=***, x-token=***, id=***]");
   }
 
+  @Test
+  void aPathGoesOnIntoAHeader() {
+    var record =
+        record(
+            null,
+            Header.of("meta", "{\"email\":1,\"id\":2}"),
+            Header.of("meta", "email=1"),
+            Header.of("meta.id", "3"),
+            Header.of("meta.email", "4"));
+    assertThat(masked("header.meta.email", record).headers())
+        .hasToString("[meta={\"email\":\"***\",\"id\":2}, meta=***, meta.id=3, meta.email=***]");
+  }
+
   /// Every secret is below a field of the path, at random depths.
   @Test
   void noSecretSurvivesInRandomTrees() {

@@ -114,17 +114,32 @@ final class MaskedDataTest {
         .hasMessageContaining("are masked");
   }
 
-  @Test
-  void theCauseOfALagQuotesNoHiddenKey() throws Exception {
+  /// Returns a topic with two partitions, of which the first has records with a masked key: `t`, or
+  /// one with dead letters from it.
+  private String withMaskedKeys(boolean areLetters) throws Exception {
+    if (!areLetters) {
+      return "t";
+    }
+    visitor.call("POST create-topic?topic=dlq&partitions=2", "retention.ms=-1");
+    visitor.call(
+        "POST send?topic=dlq",
+        "{'key':'4111','value':1,'partition':0,'time':'2026-01-01','headers':[['__dlq.errors.topic','t']]}");
+    return "dlq";
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theCauseOfALagQuotesNoHiddenKey(boolean areLetters) throws Exception {
+    String topic = withMaskedKeys(areLetters);
     Client client = broker.client();
     client
         .admin()
         .groups()
-        .seek("g", Map.of(new TopicPartition("t", 0), 0L, new TopicPartition("t", 1), 0L));
+        .seek("g", Map.of(new TopicPartition(topic, 0), 0L, new TopicPartition(topic, 1), 0L));
     CountDownLatch end = new CountDownLatch(1);
     try (Subscription _ =
         client
-            .consume("g", List.of(client.topic("t", Format.bytes(), Format.bytes())))
+            .consume("g", List.of(client.topic(topic, Format.bytes(), Format.bytes())))
             .start(_ -> end.await())) {
       String cause;
       do {
@@ -137,15 +152,17 @@ final class MaskedDataTest {
     }
   }
 
-  @Test
-  void theRecordThatHoldsUpAQueueShowsNoHiddenKey() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theRecordThatHoldsUpAQueueShowsNoHiddenKey(boolean areLetters) throws Exception {
+    String topic = withMaskedKeys(areLetters);
     Client client = broker.client();
-    client.admin().queues().seek("q", Map.of(new TopicPartition("t", 0), 0L));
+    client.admin().queues().seek("q", Map.of(new TopicPartition(topic, 0), 0L));
     CountDownLatch held = new CountDownLatch(1);
     CountDownLatch end = new CountDownLatch(1);
     try (Subscription _ =
         client
-            .queue("q", List.of(client.topic("t", Format.bytes(), Format.bytes())))
+            .queue("q", List.of(client.topic(topic, Format.bytes(), Format.bytes())))
             .start(
                 _ -> {
                   held.countDown();

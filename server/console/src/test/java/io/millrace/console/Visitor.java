@@ -44,6 +44,15 @@ final class Visitor {
     clients = new UserClients((_, _, _) -> broker.client(), ClusterRegistry::of);
   }
 
+  String export(String query) throws IOException, InterruptedException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    Parameters given = Parameters.of(Target.parse("/export?" + query));
+    try (UserClients.Lease lease = clients.lease(ANYONE, "here")) {
+      Export.write(new RecordSearch(lease, given), given.text("format").equals("csv"), out);
+    }
+    return out.toString(UTF_8).replace('"', '\'');
+  }
+
   /// @param call a method, a space, and what follows `api/`
   @CanIgnoreReturnValue
   String call(String call, String body) throws IOException, InterruptedException {

@@ -6,8 +6,10 @@ import io.millrace.broker.BrokerServices;
 import io.millrace.broker.fixture.ClientWire;
 import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.client.Topic;
+import io.millrace.client.Transactions;
 import io.millrace.client.record.NewRecord;
 import io.millrace.listeners.metrics.TextExposition;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.workloads.ProductGroup;
 import java.io.ByteArrayOutputStream;
@@ -52,6 +54,25 @@ final class LagCauseTest {
     }
     fixture.pass(Duration.ofSeconds(40));
     assertThat(cause()).isEqualTo(cause);
+  }
+
+  /// Frameworks commit the offset after the last record, where the transaction's marker is.
+  @Test
+  void aMarkerAloneHasNoAge() {
+    fixture.create("t", 1, 1, Map.of());
+    fixture.run(
+        client -> {
+          try (Transactions transactions = client.transactions("app")) {
+            transactions.run(transaction -> transaction.send(client.topic("t"), "k", "v").join());
+          }
+          client.admin().groups().seek("g", Map.of(new TopicPartition("t", 0), 1L));
+          client.admin().groups().seek("late", Map.of(new TopicPartition("t", 0), 0L));
+        });
+    fixture.pass(Duration.ofSeconds(40));
+
+    assertThat(scrape())
+        .contains("millrace_group_lag_seconds{consumergroup=\"late\"")
+        .doesNotContain("millrace_group_lag_seconds{consumergroup=\"g\"");
   }
 
   @Test

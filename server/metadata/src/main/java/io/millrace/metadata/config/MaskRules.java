@@ -22,7 +22,8 @@ public final class MaskRules {
   private static final int MAX_CHARS = 10_000;
   private static final Pattern WORD =
       Pattern.compile("\\G[\\s,]*+(?:\"([^\"]++)\"|([^\\s,;\"]++|;))(?:(?<=;)|(?=[\\s,;]|$))");
-  private static final Pattern FIELD = Pattern.compile("(key|value|header)(\\.[^.*\\[\\]]++)*+");
+  private static final Pattern FIELD =
+      Pattern.compile("(key|value|header)(\\.(?!\\d++(\\.|$))[^.*\\[\\]]++)*+");
   private static final Pattern PRINCIPAL = Pattern.compile("User:\\*|(User|Group):[^*]++");
   private static final String EXAMPLE =
       "must be like 'value.card, header.token for Group:support except User:ann', but ";

@@ -40,6 +40,8 @@ final class MaskRulesTest {
           email                          | 'email' is not a path
           value.                         | 'value.' is not a path
           value.items[0].card            | without wildcards or indexes
+          value.cards.0.number           | without wildcards or indexes
+          value.cards.0                  | without wildcards or indexes
           value.*                        | without wildcards or indexes
           for User:ann                   | a rule names no field
           key for                        | nobody follows 'for'

@@ -1,5 +1,6 @@
 package io.millrace.observe.history;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -9,13 +10,15 @@ import java.util.TreeMap;
 ///
 /// @param rates those of topics that are not all zero
 /// @param openTransactionsMs the age of the oldest open transaction, by topic
+/// @param steps how many were taken, up to those of a minute
 /// @param isPartial whether series of groups were left out
 record Activity(
     Map<History.Key, Minute> rates,
     Map<String, Group> groups,
     Map<String, Long> openTransactionsMs,
+    int steps,
     boolean isPartial) {
-  static final Activity NONE = new Activity(Map.of(), Map.of(), Map.of(), false);
+  static final Activity NONE = new Activity(Map.of(), Map.of(), Map.of(), 0, false);
 
   /// A lag that is younger than this may have risen by chance.
   private static final double FRESH_SECONDS = 30;
@@ -58,11 +61,12 @@ record Activity(
       double seconds,
       Map<String, Long> transactionsMs,
       boolean isCut) {
+    Minute idle = new Minute(Collections.nCopies(steps, 0.0));
     Map<History.Key, Minute> nextRates = new HashMap<>();
     values.forEach(
         (key, value) -> {
           if (key.kind() == History.Kind.TOPIC && (value != 0 || rates.containsKey(key))) {
-            nextRates.put(key, rates.getOrDefault(key, Minute.EMPTY).plus(value));
+            nextRates.put(key, rates.getOrDefault(key, idle).plus(value));
           }
         });
     nextRates.values().removeIf(minute -> minute.mean() == 0);
@@ -76,7 +80,8 @@ record Activity(
                   ? new Group(sample, Minute.EMPTY.plus((double) sample.lag), Minute.EMPTY)
                   : known.plus(sample, seconds));
         });
-    return new Activity(nextRates, nextGroups, transactionsMs, isCut);
+    return new Activity(
+        nextRates, nextGroups, transactionsMs, Math.min(steps + 1, Minute.STEPS), isCut);
   }
 
   /// Returns a topic's mean of the last minute.

@@ -69,6 +69,12 @@ final class ActivityTest {
       activity = activity.plus(Map.of(BYTES, 0.0), Map.of(), 10, Map.of(), false);
     }
     assertThat(activity.rate("t", "bytes-in")).isEqualTo(100);
-    assertThat(activity.plus(Map.of(BYTES, 0.0), Map.of(), 10, Map.of(), false).rates()).isEmpty();
+    activity = activity.plus(Map.of(BYTES, 0.0), Map.of(), 10, Map.of(), false);
+    assertThat(activity.rates()).isEmpty();
+    assertThat(
+            activity
+                .plus(Map.of(BYTES, 600.0), Map.of(), 10, Map.of(), false)
+                .rate("t", "bytes-in"))
+        .isEqualTo(100);
   }
 }

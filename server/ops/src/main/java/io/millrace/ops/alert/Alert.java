@@ -65,7 +65,7 @@ public enum Alert {
   MIRROR_BEHIND(
       "Mirrors that are behind",
       "a-mirror-is-behind",
-      "Look at the link to the source, and at the source's quota for the mirror"),
+      "Resume a paused mirror. Otherwise look at the link to the source, and at the source's quota for the mirror"),
   TABLE_BEHIND(
       "Tables that are behind or failing",
       "a-table-is-behind",

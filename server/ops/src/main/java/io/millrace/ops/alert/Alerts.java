@@ -3,9 +3,9 @@ package io.millrace.ops.alert;
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.ops.check.Checklist;
 import io.millrace.ops.check.ClusterFacts;
-import io.millrace.ops.check.Seen;
 import io.millrace.ops.check.Survey;
 import io.millrace.ops.cluster.ClusterActivity;
+import io.millrace.ops.cluster.Seen;
 import io.millrace.protocol.message.DescribeActivityResponse.GroupActivity;
 import io.millrace.protocol.message.DescribeActivityResponse.ListenerCertificate;
 import io.millrace.protocol.message.DescribeActivityResponse.TopicActivity;
@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Evaluates the conditions of all [Alert]s, with the thresholds of their rules but without their
@@ -72,7 +73,7 @@ public final class Alerts {
     if (facts.cluster().isMillrace()) {
       known(facts.cluster().store()).flatMap(store -> store).ifPresent(this::judgeStore);
     }
-    judgeActivity(facts.activity());
+    known(facts.activity()).ifPresent(this::judgeActivity);
     known(facts.mirrors()).orElse(List.of()).forEach(this::judgeMirror);
     known(facts.tables()).orElse(List.of()).forEach(this::judgeTable);
   }
@@ -94,13 +95,8 @@ public final class Alerts {
   }
 
   private <T> Optional<T> known(Seen<T> seen) {
-    return switch (seen) {
-      case Seen.Known<T>(T value) -> Optional.of(value);
-      case Seen.Unknown<T>(String reason) -> {
-        gaps.add(reason);
-        yield Optional.empty();
-      }
-    };
+    seen.problem().ifPresent(gaps::add);
+    return seen.known();
   }
 
   private void judgeNodes() {
@@ -195,9 +191,13 @@ public final class Alerts {
   }
 
   private void judgeGroup(GroupActivity group) {
-    if (group.isUnattended() || group.isGrowing() || group.lagMs() > MAX_GROUP_LAG.toMillis()) {
+    boolean isUnattended =
+        group.isUnattended()
+            || (group.lag() > 0
+                && known(facts.emptyQueues()).orElse(Set.of()).contains(group.name()));
+    if (isUnattended || group.isGrowing() || group.lagMs() > MAX_GROUP_LAG.toMillis()) {
       fire(
-          group.isUnattended() ? Alert.NOBODY_CONSUMES : Alert.CONSUMER_LAG_HIGH,
+          isUnattended ? Alert.NOBODY_CONSUMES : Alert.CONSUMER_LAG_HIGH,
           Kind.GROUP,
           group.name(),
           String.format(
@@ -237,16 +237,16 @@ public final class Alerts {
             Kind.MIRROR,
             name,
             "%s is halted: %s".formatted(topic.name(), topic.problem()));
-      } else if (isCopying(topic)) {
-        isCopying = true;
-        if (topic.lagMs() > MAX_MIRROR_LAG.toMillis()) {
-          fire(
-              Alert.MIRROR_BEHIND,
-              Kind.MIRROR,
-              name,
-              "%s (%s)".formatted(topic.name(), span(topic.lagMs())));
-        }
+      } else if (!hasState(topic, MirrorState::isOwn)
+          && topic.lagMs() > MAX_MIRROR_LAG.toMillis()) {
+        String state = hasState(topic, MirrorState::isCopying) ? "" : topic.state() + ", ";
+        fire(
+            Alert.MIRROR_BEHIND,
+            Kind.MIRROR,
+            name,
+            "%s (%s%s)".formatted(topic.name(), state, span(topic.lagMs())));
       }
+      isCopying |= hasState(topic, MirrorState::isCopying);
     }
     if (isCopying && mirror.groupsAgeMs() > MAX_MIRRORED_OFFSETS_AGE.toMillis()) {
       fire(
@@ -257,9 +257,9 @@ public final class Alerts {
     }
   }
 
-  private static boolean isCopying(DescribedMirrorTopic topic) {
+  private static boolean hasState(DescribedMirrorTopic topic, Predicate<MirrorState> wanted) {
     return Stream.of(MirrorState.values())
-        .anyMatch(state -> state.isCopying() && state.text().equals(topic.state()));
+        .anyMatch(state -> wanted.test(state) && state.text().equals(topic.state()));
   }
 
   private void judgeTable(DescribedTable table) {

@@ -1,5 +1,6 @@
 package io.millrace.ops.check;
 
+import io.millrace.ops.cluster.Seen;
 import io.millrace.protocol.message.DescribeArchiveResponse;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.millrace.ops.check;
 
+import io.millrace.ops.cluster.Seen;
 import io.millrace.protocol.message.DescribeArchiveResponse;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.millrace.ops.check;
 
+import io.millrace.ops.cluster.Seen;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

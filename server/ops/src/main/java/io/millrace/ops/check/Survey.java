@@ -1,5 +1,6 @@
 package io.millrace.ops.check;
 
+import io.millrace.host.Deadline;
 import io.millrace.host.Net;
 import io.millrace.listeners.access.Operation;
 import io.millrace.ops.check.ClusterFacts.Broker;
@@ -7,6 +8,8 @@ import io.millrace.ops.check.ClusterFacts.Directory;
 import io.millrace.ops.check.ClusterFacts.Partition;
 import io.millrace.ops.check.ClusterFacts.Topic;
 import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.ops.cluster.Pending;
+import io.millrace.ops.cluster.Seen;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeConfigsResponse;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
@@ -22,7 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
 /// Asks a cluster for its [ClusterFacts], and changes nothing. It sends two requests to each
@@ -49,30 +52,44 @@ public final class Survey {
     this.cluster = cluster;
   }
 
-  /// Throws `IOException` only if the cluster does not even list its brokers. Whatever else fails
-  /// is [Seen.Unknown].
-  public static ClusterFacts of(ClusterOperations cluster) throws IOException {
-    return new Survey(cluster).facts();
+  /// Throws `IOException` only if the cluster does not even list its brokers. Whatever else fails,
+  /// or takes longer than `patience`, is [Seen.Unknown].
+  public static ClusterFacts of(ClusterOperations cluster, Duration patience) throws IOException {
+    return new Survey(cluster).facts(patience);
   }
 
-  private ClusterFacts facts() throws IOException {
+  private interface Question<T> {
+    T ask(Survey own) throws IOException;
+  }
+
+  /// All questions run at once, since each may wait for another silent node.
+  private <T> Pending<T> start(String what, Question<T> question) {
+    Survey own = new Survey(cluster.fork());
+    return new Pending<>(what, () -> question.ask(own));
+  }
+
+  private ClusterFacts facts(Duration patience) throws IOException {
     MetadataResponse metadata = cluster.metadata(true);
     if (metadata.brokers().isEmpty()) {
       throw new IOException("no broker serves clients: see 'millrace cluster status'");
     }
+    Deadline deadline = new Deadline(System.nanoTime() + patience.toNanos(), false);
+    List<Supplier<Broker>> asked =
+        metadata.brokers().stream().map(each -> broker(each, deadline)).toList();
+    var settings = start("settings", own -> own.topicSettings(metadata));
+    var registered = start("the brokers", own -> own.cluster.cluster());
+    var voters = start("the quorum", Survey::voters);
+    var store = start("the store", own -> own.cluster.backup().describe(TIMEOUT));
     List<Broker> brokers =
-        metadata.brokers().stream()
-            .map(this::broker)
-            .sorted(Comparator.comparingInt(Broker::id))
-            .toList();
-    List<Topic> topics = topics(metadata);
+        asked.stream().map(Supplier::get).sorted(Comparator.comparingInt(Broker::id)).toList();
+    List<Topic> topics = topics(metadata, settings.await(deadline));
     return new ClusterFacts(
         cluster.hasBalancer() || brokers.stream().anyMatch(Survey::hasDurability),
         brokers,
-        down(brokers, topics),
-        Seen.ask("the quorum", this::voters),
+        down(brokers, topics, registered.await(deadline)),
+        voters.await(deadline),
         topics,
-        Seen.ask("the store", () -> cluster.backup().describe(TIMEOUT)));
+        store.await(deadline));
   }
 
   /// Tells the versions of Millrace without a balancer from Kafka.
@@ -81,14 +98,12 @@ public final class Survey {
         && settings.containsKey("log.durability");
   }
 
-  private Set<Integer> down(List<Broker> serving, List<Topic> topics) {
+  private static Set<Integer> down(
+      List<Broker> serving, List<Topic> topics, Seen<DescribeClusterResponse> registered) {
     Set<Integer> down = new TreeSet<>();
     topics.forEach(topic -> topic.partitions().forEach(each -> down.addAll(each.replicas())));
     // Kafka 3 lists no fenced brokers. There, only those with replicas are missed.
-    if (Seen.ask("the brokers", cluster::cluster)
-        instanceof Seen.Known<DescribeClusterResponse>(var all)) {
-      all.brokers().forEach(each -> down.add(each.brokerId()));
-    }
+    registered.known().ifPresent(all -> all.brokers().forEach(each -> down.add(each.brokerId())));
     serving.forEach(each -> down.remove(each.id()));
     return down;
   }
@@ -99,13 +114,17 @@ public final class Survey {
     return log.currentVoters().size();
   }
 
-  private Broker broker(MetadataResponse.MetadataResponseBroker broker) {
+  /// Starts to ask a broker. The result waits for its answers.
+  private Supplier<Broker> broker(
+      MetadataResponse.MetadataResponseBroker broker, Deadline deadline) {
     Net.Endpoint address = new Net.Endpoint(broker.host(), broker.port());
-    return new Broker(
-        broker.nodeId(),
-        broker.rack(),
-        Seen.ask("settings", () -> values(cluster.brokerSettings(broker.nodeId(), address))),
-        Seen.ask("log directories", () -> directories(cluster.logDirectories(address, TIMEOUT))));
+    var settings =
+        start("settings", own -> values(own.cluster.brokerSettings(broker.nodeId(), address)));
+    var directories =
+        start("log directories", own -> directories(own.cluster.logDirectories(address, TIMEOUT)));
+    return () ->
+        new Broker(
+            broker.nodeId(), broker.rack(), settings.await(deadline), directories.await(deadline));
   }
 
   private static List<Directory> directories(DescribeLogDirsResponse response) throws IOException {
@@ -128,40 +147,38 @@ public final class Survey {
     return directories;
   }
 
-  private List<Topic> topics(MetadataResponse metadata) {
+  private static Map<String, MetadataResponse.MetadataResponseTopic> listed(
+      MetadataResponse metadata) {
     Map<String, MetadataResponse.MetadataResponseTopic> listed = new TreeMap<>();
     metadata.topics().stream()
         .filter(topic -> !topic.partitions().isEmpty())
         .forEach(topic -> listed.put(String.valueOf(topic.name()), topic));
-    // The console asks again and again, and each denial would be in the audit log.
-    Map<Boolean, List<String>> byPermission =
-        listed.values().stream()
-            .collect(
-                Collectors.partitioningBy(
-                    Survey::mayDescribeSettings,
-                    Collectors.mapping(
-                        topic -> String.valueOf(topic.name()), Collectors.toList())));
-    Map<String, Seen<Map<String, String>>> settings =
-        topicSettings(byPermission.getOrDefault(true, List.of()));
-    IOException denial = new IOException(ErrorCode.TOPIC_AUTHORIZATION_FAILED.toString());
-    byPermission
-        .getOrDefault(false, List.of())
-        .forEach(name -> settings.put(name, Seen.failed("settings", denial)));
+    return listed;
+  }
+
+  private static List<Topic> topics(
+      MetadataResponse metadata, Seen<Map<String, Seen<Map<String, String>>>> described) {
+    Map<String, Seen<Map<String, String>>> settings = described.known().orElse(Map.of());
+    Seen<Map<String, String>> missing =
+        new Seen.Unknown<>(described.problem().orElse("no settings were returned"));
     List<Topic> topics = new ArrayList<>();
-    listed.forEach(
-        (name, topic) ->
-            topics.add(
-                new Topic(
-                    name,
-                    topic.isInternal() || name.equals(SCHEMAS),
-                    topic.partitions().stream()
-                        .sorted(Comparator.comparingInt(each -> each.partitionIndex()))
-                        .map(
-                            each ->
-                                new Partition(
-                                    each.leaderId(), each.replicaNodes(), each.isrNodes().size()))
-                        .toList(),
-                    settings.getOrDefault(name, new Seen.Unknown<>("no settings were returned")))));
+    listed(metadata)
+        .forEach(
+            (name, topic) ->
+                topics.add(
+                    new Topic(
+                        name,
+                        topic.isInternal() || name.equals(SCHEMAS),
+                        topic.partitions().stream()
+                            .sorted(Comparator.comparingInt(each -> each.partitionIndex()))
+                            .map(
+                                each ->
+                                    new Partition(
+                                        each.leaderId(),
+                                        each.replicaNodes(),
+                                        each.isrNodes().size()))
+                            .toList(),
+                        settings.getOrDefault(name, missing))));
     return topics;
   }
 
@@ -177,8 +194,20 @@ public final class Survey {
     return topics.stream().gather(Gatherers.windowFixed(size)).toList();
   }
 
-  private Map<String, Seen<Map<String, String>>> topicSettings(List<String> topics) {
+  private Map<String, Seen<Map<String, String>>> topicSettings(MetadataResponse metadata) {
     Map<String, Seen<Map<String, String>>> settings = new HashMap<>();
+    List<String> topics = new ArrayList<>();
+    // The console asks again and again, and each denial would be in the audit log.
+    IOException denial = new IOException(ErrorCode.TOPIC_AUTHORIZATION_FAILED.toString());
+    listed(metadata)
+        .forEach(
+            (name, topic) -> {
+              if (mayDescribeSettings(topic)) {
+                topics.add(name);
+              } else {
+                settings.put(name, Seen.failed("settings", denial));
+              }
+            });
     for (List<String> batch : batches(topics)) {
       try {
         for (var result :

@@ -4,6 +4,7 @@ import io.millrace.ops.check.ClusterFacts.Broker;
 import io.millrace.ops.check.ClusterFacts.Directory;
 import io.millrace.ops.check.ClusterFacts.Partition;
 import io.millrace.ops.check.ClusterFacts.Topic;
+import io.millrace.ops.cluster.Seen;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,6 @@
 package io.millrace.ops.cluster;
 
-import io.millrace.client.Client;
-import io.millrace.client.cluster.Cluster;
-import io.millrace.client.cluster.Node;
-import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.UnsupportedApiException;
-import io.millrace.connection.VersionedRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeActivityRequest;
 import io.millrace.protocol.message.DescribeActivityResponse;
@@ -14,7 +9,6 @@ import io.millrace.protocol.message.DescribeActivityResponse.ListenerCertificate
 import io.millrace.protocol.message.DescribeActivityResponse.RecentProducer;
 import io.millrace.protocol.message.DescribeActivityResponse.TopicActivity;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,36 +32,36 @@ public record ClusterActivity(
     List<String> silent,
     List<String> gaps,
     boolean hasRates) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
   /// Returns the activity of all topics and groups.
-  public static ClusterActivity of(Client client) {
-    return of(client, "");
+  public static ClusterActivity of(Inventory cluster) {
+    return of(cluster, "");
   }
 
   /// Returns the activity of one topic, with its producers.
-  public static ClusterActivity of(Client client, String topic) {
-    Cluster cluster = Machinery.of(client);
+  public static ClusterActivity of(Inventory cluster, String topic) {
     var request = DescribeActivityRequest.builder().topic(topic).build();
     SortedMap<Integer, DescribeActivityResponse> responses = new TreeMap<>();
-    List<String> gaps = new ArrayList<>();
-    for (Node node : cluster.nodes()) {
-      try {
-        var response =
-            (DescribeActivityResponse)
-                cluster.once(
-                    node.endpoint(),
-                    VersionedRequest.of(ApiKey.DESCRIBE_ACTIVITY, 0, request),
-                    client.in(TIMEOUT));
-        ClusterOperations.check(response.errorCode(), null);
-        responses.put(node.id(), response);
-      } catch (UnsupportedApiException e) {
-        gaps.add("broker " + node.id() + " runs Kafka, or an earlier version of Millrace");
-      } catch (IOException e) {
-        gaps.add("broker " + node.id() + " does not respond");
-      }
+    List<String> silent = new ArrayList<>();
+    cluster
+        .askAll("the activity", broker -> ask(broker, request))
+        .forEach(
+            (id, answer) -> {
+              answer.known().ifPresent(response -> responses.put(id, response));
+              answer.problem().ifPresent(silent::add);
+            });
+    return merge(responses, silent);
+  }
+
+  private static DescribeActivityResponse ask(
+      Inventory.Broker broker, DescribeActivityRequest request) throws IOException {
+    try {
+      var response =
+          broker.send(ApiKey.DESCRIBE_ACTIVITY, 0, request, DescribeActivityResponse.class);
+      ClusterOperations.check(response.errorCode(), null);
+      return response;
+    } catch (UnsupportedApiException e) {
+      throw new IOException("it runs Kafka, or an earlier version of Millrace", e);
     }
-    return merge(responses, gaps);
   }
 
   /// Merges the responses of brokers, which are given by ID.

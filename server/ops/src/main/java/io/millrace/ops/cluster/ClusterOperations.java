@@ -1,6 +1,8 @@
 package io.millrace.ops.cluster;
 
+import io.millrace.client.Client;
 import io.millrace.client.cluster.Cluster;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.host.Net;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.BrokerMode;
@@ -20,6 +22,8 @@ import io.millrace.protocol.message.CheckStopRequest;
 import io.millrace.protocol.message.CheckStopResponse;
 import io.millrace.protocol.message.DescribeBalanceRequest;
 import io.millrace.protocol.message.DescribeBalanceResponse;
+import io.millrace.protocol.message.DescribeCallerRequest;
+import io.millrace.protocol.message.DescribeCallerResponse;
 import io.millrace.protocol.message.DescribeClusterRequest;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeConfigsRequest;
@@ -89,6 +93,50 @@ public final class ClusterOperations {
   public ClusterOperations(Cluster cluster) {
     this.cluster = cluster;
     known.addAll(cluster.settings().bootstrap());
+  }
+
+  /// Returns operations that also try the brokers that a client has learned of.
+  public static ClusterOperations of(Client client) {
+    ClusterOperations operations = new ClusterOperations(Machinery.of(client));
+    operations
+        .cluster
+        .metadata()
+        .view()
+        .nodes()
+        .values()
+        .forEach(node -> operations.known.add(node.endpoint()));
+    return operations;
+  }
+
+  /// Returns operations for another thread, which begin with the broker that has responded to
+  /// these.
+  public ClusterOperations fork() {
+    ClusterOperations other = new ClusterOperations(cluster);
+    other.known.addAll(known);
+    other.chosen = chosen;
+    return other;
+  }
+
+  /// Whether a broker knows an API.
+  public boolean has(ApiKey api) throws IOException {
+    return cluster.pool().versions(anyBroker(), cluster.requestDeadline()).has(api);
+  }
+
+  /// Returns the brokers that serve, and no topics.
+  MetadataResponse brokers() throws IOException {
+    return (MetadataResponse)
+        send(ApiKey.METADATA, 12, MetadataRequest.builder().topics(List.of()).build());
+  }
+
+  /// Whether ACLs may hide something from the user. Apache Kafka does not tell.
+  public boolean isRestricted() throws IOException {
+    return trySend(
+            ApiKey.DESCRIBE_CALLER,
+            DescribeCallerRequest.builder().build(),
+            cluster.settings().requestTimeout())
+        .map(DescribeCallerResponse.class::cast)
+        .filter(caller -> caller.hasAuthorizer() && caller.superUser().isEmpty())
+        .isPresent();
   }
 
   /// Returns all brokers, including fenced ones.
@@ -427,15 +475,12 @@ public final class ClusterOperations {
 
   /// Returns false for Kafka and for earlier versions.
   public boolean hasBalancer() throws IOException {
-    return cluster
-        .pool()
-        .versions(anyBroker(), cluster.requestDeadline())
-        .has(ApiKey.ALTER_BALANCE);
+    return has(ApiKey.ALTER_BALANCE);
   }
 
   private ApiMessage sendOwn(ApiKey api, ApiMessage request) throws IOException {
     chosen = null; // it may have stopped since
-    if (!cluster.pool().versions(anyBroker(), cluster.requestDeadline()).has(api)) {
+    if (!has(api)) {
       throw new RefusedException(
           ErrorCode.UNSUPPORTED_VERSION,
           "this cluster has no balancer: it runs Kafka, or an earlier version of Millrace on some nodes");
@@ -459,9 +504,7 @@ public final class ClusterOperations {
   /// Sends a request of Millrace's own to any broker. Empty if that does not know the API.
   Optional<ApiMessage> trySend(ApiKey api, ApiMessage request, Duration timeout)
       throws IOException {
-    return cluster.pool().versions(anyBroker(), cluster.requestDeadline()).has(api)
-        ? Optional.of(send(anyBroker(), api, 0, request, timeout))
-        : Optional.empty();
+    return has(api) ? Optional.of(send(anyBroker(), api, 0, request, timeout)) : Optional.empty();
   }
 
   /// The cluster has answered with an error.

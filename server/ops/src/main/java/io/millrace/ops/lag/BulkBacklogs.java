@@ -1,14 +1,11 @@
 package io.millrace.ops.lag;
 
-import io.millrace.client.Client;
-import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
-import io.millrace.client.error.ClientException;
-import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.UnsupportedApiException;
-import io.millrace.connection.VersionedRequest;
 import io.millrace.coordinator.lag.PartitionLag;
+import io.millrace.ops.cluster.Inventory;
 import io.millrace.ops.lag.GroupCensus.TopicLag;
+import io.millrace.ops.offset.TopicFigures;
 import io.millrace.protocol.ByTopic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
@@ -18,7 +15,6 @@ import io.millrace.protocol.message.DescribeBacklogRequest.BacklogTopic;
 import io.millrace.protocol.message.DescribeBacklogResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,21 +28,19 @@ final class BulkBacklogs {
   /// meanwhile.
   private static final int PLACES_PER_REQUEST = 2_000;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
   /// The next offset that a group reads.
   record Place(TopicPartition partition, long offset) {}
 
   private BulkBacklogs() {}
 
   /// Leaves out the places whose partitions have no leader, or one that does not respond.
-  static Map<Place, TopicLag> of(Client client, Set<Place> places) {
+  static Map<Place, TopicLag> of(Inventory cluster, Set<Place> places) {
     Map<Place, TopicLag> found = new HashMap<>();
     if (places.isEmpty()) {
       return found;
     }
     Map<String, TopicView> topics = new HashMap<>();
-    client.admin().topics().list().forEach(topic -> topics.put(topic.name(), topic));
+    cluster.topics().forEach(topic -> topics.put(topic.name(), topic));
     Map<Integer, List<Place>> byLeader = new HashMap<>();
     for (Place place : places) {
       TopicView topic = topics.get(place.partition.topic());
@@ -55,24 +49,29 @@ final class BulkBacklogs {
         byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(place);
       }
     }
-    for (Node leader : client.nodes()) {
-      List<Place> own = byLeader.getOrDefault(leader.id(), List.of());
-      try {
-        for (List<Place> some :
-            own.stream().gather(Gatherers.windowFixed(PLACES_PER_REQUEST)).toList()) {
-          ask(client, leader, some, found);
-        }
-      } catch (UnsupportedApiException e) {
-        askForEnds(client, own, found);
-      } catch (IOException e) {
-        // The lag at this leader stays unknown.
+    cluster
+        .askAll(
+            "the lag", leader -> askLeader(leader, byLeader.getOrDefault(leader.id(), List.of())))
+        .values()
+        .forEach(answer -> answer.known().ifPresent(found::putAll));
+    return found;
+  }
+
+  private static Map<Place, TopicLag> askLeader(Inventory.Broker leader, List<Place> places)
+      throws IOException {
+    Map<Place, TopicLag> found = new HashMap<>();
+    try {
+      for (List<Place> some :
+          places.stream().gather(Gatherers.windowFixed(PLACES_PER_REQUEST)).toList()) {
+        ask(leader, some, found);
       }
+    } catch (UnsupportedApiException e) {
+      askForEnds(leader, places, found);
     }
     return found;
   }
 
-  private static void ask(
-      Client client, Node leader, List<Place> places, Map<Place, TopicLag> found)
+  private static void ask(Inventory.Broker leader, List<Place> places, Map<Place, TopicLag> found)
       throws IOException {
     var request =
         DescribeBacklogRequest.builder()
@@ -87,13 +86,7 @@ final class BulkBacklogs {
                             .build(),
                     (name, parts) -> BacklogTopic.builder().name(name).partitions(parts).build()))
             .build();
-    var response =
-        (DescribeBacklogResponse)
-            Machinery.of(client)
-                .once(
-                    leader.endpoint(),
-                    VersionedRequest.of(ApiKey.DESCRIBE_BACKLOG, 0, request),
-                    client.in(TIMEOUT));
+    var response = leader.send(ApiKey.DESCRIBE_BACKLOG, 0, request, DescribeBacklogResponse.class);
     long nowMs = System.currentTimeMillis();
     for (var topic : response.topics()) {
       for (var each : topic.partitions()) {
@@ -116,17 +109,16 @@ final class BulkBacklogs {
   }
 
   /// Apache Kafka tells the age of a record only to a client that reads it.
-  private static void askForEnds(Client client, List<Place> places, Map<Place, TopicLag> found) {
-    Map<TopicPartition, Long> ends;
-    try {
-      ends =
-          client.admin().offsets().end(places.stream().map(Place::partition).distinct().toList());
-    } catch (ClientException.Refused | ClientException.TimedOut e) {
-      return; // The lag at this leader stays unknown.
-    }
+  private static void askForEnds(
+      Inventory.Broker leader, List<Place> places, Map<Place, TopicLag> found) throws IOException {
+    Map<TopicPartition, Long> ends =
+        TopicFigures.ends(leader, places.stream().map(Place::partition).distinct().toList());
     for (Place place : places) {
-      long records = Math.max(0, ends.getOrDefault(place.partition, 0L) - place.offset);
-      found.put(place, new TopicLag(records, records == 0 ? 0 : GroupLags.UNKNOWN));
+      Long end = ends.get(place.partition);
+      if (end != null) {
+        long records = Math.max(0, end - place.offset);
+        found.put(place, new TopicLag(records, records == 0 ? 0 : GroupLags.UNKNOWN));
+      }
     }
   }
 }

@@ -2,12 +2,10 @@ package io.millrace.ops.lag;
 
 import io.millrace.client.admin.GroupSummary;
 import io.millrace.client.cluster.Cluster;
-import io.millrace.client.cluster.Node;
-import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.group.ClassicAssignments;
 import io.millrace.connection.UnsupportedApiException;
-import io.millrace.connection.VersionedRequest;
-import io.millrace.protocol.ApiMessage;
+import io.millrace.host.Deadline;
+import io.millrace.ops.cluster.Inventory;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
@@ -38,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -47,7 +46,7 @@ final class GroupBatches {
   /// A broker refuses a request that needs too much of its heap.
   private static final int GROUPS_PER_REQUEST = 500;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration LOADING = Duration.ofSeconds(5);
 
   /// What the broker has told of a group.
   static final class Found {
@@ -70,18 +69,16 @@ final class GroupBatches {
     void ask(List<String> ids) throws IOException;
   }
 
-  private final Cluster cluster;
-  private final Node broker;
+  private final Inventory.Broker broker;
   private final Map<String, Found> groups = new LinkedHashMap<>();
   private boolean hasFailed;
 
-  GroupBatches(Cluster cluster, Node broker) {
-    this.cluster = cluster;
+  GroupBatches(Inventory.Broker broker) {
     this.broker = broker;
   }
 
-  Collection<Found> all() {
-    list();
+  Collection<Found> all() throws IOException {
+    var _ = list();
     inBatches(type -> !QueueLag.isQueue(type), this::committedOffsets);
     inBatches(QueueLag::isQueue, this::startOffsets);
     inBatches(type -> type.isEmpty() || type.equalsIgnoreCase("classic"), this::classicMembers);
@@ -91,22 +88,31 @@ final class GroupBatches {
     return groups.values();
   }
 
-  /// Unlike the details, a list that lacks a broker's groups would mislead, so this retries and
-  /// throws.
-  private void list() {
-    String what = "listing the groups of node " + broker.id();
-    ListGroupsResponse response =
-        cluster.at(
-            broker.id(),
-            what,
-            VersionedRequest.of(ApiKey.LIST_GROUPS, 5, ListGroupsRequest.builder().build()),
-            ListGroupsResponse.class,
-            answer -> ErrorCode.forCode(answer.errorCode()));
-    ClientException.Refused.ensureDone(what, response.errorCode(), null);
+  /// Unlike the details, a missing list cannot be shown as unknown, so this throws.
+  Collection<Found> list() throws IOException {
+    ListGroupsResponse response = listGroups();
     for (var group : response.groups()) {
       groups.put(
           group.groupId(),
           new Found(new GroupSummary(group.groupId(), group.groupType(), group.groupState())));
+    }
+    return groups.values();
+  }
+
+  /// A broker that has just become a coordinator needs a moment to load its groups.
+  private ListGroupsResponse listGroups() throws IOException {
+    Deadline deadline = broker.client().in(LOADING);
+    while (true) {
+      ListGroupsResponse response =
+          broker.send(
+              ApiKey.LIST_GROUPS, 5, ListGroupsRequest.builder().build(), ListGroupsResponse.class);
+      ErrorCode error = ErrorCode.forCode(response.errorCode());
+      if (error == ErrorCode.NONE) {
+        return response;
+      } else if (!Cluster.isTemporary(error) || deadline.hasPassed(System.nanoTime())) {
+        throw new IOException(error.toString());
+      }
+      LockSupport.parkNanos(LOADING.toNanos() / 50);
     }
   }
 
@@ -127,15 +133,6 @@ final class GroupBatches {
     }
   }
 
-  private <R extends ApiMessage> R send(ApiKey api, int newest, ApiMessage request, Class<R> type)
-      throws IOException {
-    return type.cast(
-        cluster.once(
-            broker.endpoint(),
-            VersionedRequest.of(api, newest, request),
-            cluster.host().clock().deadlineIn(TIMEOUT)));
-  }
-
   private Optional<Found> answered(String id, short errorCode) {
     return Optional.ofNullable(errorCode == ErrorCode.NONE.code() ? groups.get(id) : null);
   }
@@ -146,7 +143,8 @@ final class GroupBatches {
             .map(id -> OffsetFetchRequestGroup.builder().groupId(id).topics(null).build())
             .toList();
     var request = OffsetFetchRequest.builder().groups(asked).build();
-    for (var group : send(ApiKey.OFFSET_FETCH, 9, request, OffsetFetchResponse.class).groups()) {
+    for (var group :
+        broker.send(ApiKey.OFFSET_FETCH, 9, request, OffsetFetchResponse.class).groups()) {
       answered(group.groupId(), group.errorCode())
           .ifPresent(
               found -> {
@@ -175,7 +173,7 @@ final class GroupBatches {
                         .build())
             .toList();
     var response =
-        send(
+        broker.send(
             ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS,
             1,
             DescribeShareGroupOffsetsRequest.builder().groups(asked).build(),
@@ -215,7 +213,7 @@ final class GroupBatches {
   private void classicMembers(List<String> ids) throws IOException {
     var request = DescribeGroupsRequest.builder().groups(ids).build();
     for (var group :
-        send(ApiKey.DESCRIBE_GROUPS, 6, request, DescribeGroupsResponse.class).groups()) {
+        broker.send(ApiKey.DESCRIBE_GROUPS, 6, request, DescribeGroupsResponse.class).groups()) {
       addMembers(
           group.groupId(),
           group.errorCode(),
@@ -231,7 +229,8 @@ final class GroupBatches {
   private void consumerMembers(List<String> ids) throws IOException {
     var request = ConsumerGroupDescribeRequest.builder().groupIds(ids).build();
     for (var group :
-        send(ApiKey.CONSUMER_GROUP_DESCRIBE, 1, request, ConsumerGroupDescribeResponse.class)
+        broker
+            .send(ApiKey.CONSUMER_GROUP_DESCRIBE, 1, request, ConsumerGroupDescribeResponse.class)
             .groups()) {
       addMembers(
           group.groupId(),
@@ -246,7 +245,9 @@ final class GroupBatches {
   private void shareMembers(List<String> ids) throws IOException {
     var request = ShareGroupDescribeRequest.builder().groupIds(ids).build();
     for (var group :
-        send(ApiKey.SHARE_GROUP_DESCRIBE, 1, request, ShareGroupDescribeResponse.class).groups()) {
+        broker
+            .send(ApiKey.SHARE_GROUP_DESCRIBE, 1, request, ShareGroupDescribeResponse.class)
+            .groups()) {
       addMembers(group.groupId(), group.errorCode(), group.members().size(), Stream.empty());
     }
   }
@@ -254,7 +255,8 @@ final class GroupBatches {
   private void streamsMembers(List<String> ids) throws IOException {
     var request = StreamsGroupDescribeRequest.builder().groupIds(ids).build();
     for (var group :
-        send(ApiKey.STREAMS_GROUP_DESCRIBE, 1, request, StreamsGroupDescribeResponse.class)
+        broker
+            .send(ApiKey.STREAMS_GROUP_DESCRIBE, 1, request, StreamsGroupDescribeResponse.class)
             .groups()) {
       addMembers(group.groupId(), group.errorCode(), group.members().size(), Stream.empty());
     }

@@ -1,10 +1,10 @@
 package io.millrace.ops.lag;
 
-import io.millrace.client.Client;
 import io.millrace.client.admin.GroupSummary;
-import io.millrace.client.cluster.Cluster;
-import io.millrace.client.cluster.Node;
-import io.millrace.client.internal.access.Machinery;
+import io.millrace.ops.cluster.Inventory;
+import io.millrace.ops.cluster.Seen;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,10 @@ import java.util.function.Predicate;
 
 /// The members and the lag of all groups. It asks each broker about many groups at a time, so that
 /// thousands take few requests. What a broker refuses or does not answer is unknown.
-public final class GroupCensus {
+///
+/// @param rows by ID
+/// @param gaps why the groups of some brokers are missing
+public record GroupCensus(List<Row> rows, List<String> gaps) {
   /// The lag of a group in one topic.
   ///
   /// @param records [GroupLags#UNKNOWN] if it is unknown for any partition
@@ -48,23 +51,35 @@ public final class GroupCensus {
     }
   }
 
-  private GroupCensus() {}
-
-  /// Returns all groups that the user may describe, by ID.
-  public static List<Row> of(Client client) {
-    return rows(client, _ -> true);
+  /// Returns all groups that the user may describe.
+  ///
+  /// @param cluster with all topics
+  public static GroupCensus of(Inventory cluster) {
+    return take(cluster, _ -> true, broker -> new GroupBatches(broker).all());
   }
 
   /// Returns the groups that read a topic, with their lag there.
-  public static List<Row> ofTopic(Client client, String topic) {
-    return rows(client, topic::equals).stream().filter(row -> !row.topics.isEmpty()).toList();
+  public static GroupCensus ofTopic(Inventory cluster, String topic) {
+    GroupCensus all = take(cluster, topic::equals, broker -> new GroupBatches(broker).all());
+    return new GroupCensus(
+        all.rows.stream().filter(row -> !row.topics.isEmpty()).toList(), all.gaps);
   }
 
-  private static List<Row> rows(Client client, Predicate<String> topics) {
-    Cluster cluster = Machinery.of(client);
+  /// Returns the groups with their types and states only.
+  public static GroupCensus ofNames(Inventory cluster) {
+    return take(cluster, _ -> true, broker -> new GroupBatches(broker).list());
+  }
+
+  private static GroupCensus take(
+      Inventory cluster,
+      Predicate<String> topics,
+      Inventory.BrokerQuestion<Collection<GroupBatches.Found>> question) {
     SortedMap<String, GroupBatches.Found> groups = new TreeMap<>();
-    for (Node node : cluster.nodes()) {
-      new GroupBatches(cluster, node).all().forEach(each -> groups.put(each.summary.id(), each));
+    List<String> gaps = new ArrayList<>();
+    for (Seen<Collection<GroupBatches.Found>> answer :
+        cluster.askAll("the groups", question).values()) {
+      answer.known().orElse(List.of()).forEach(each -> groups.put(each.summary.id(), each));
+      answer.problem().ifPresent(gaps::add);
     }
     Set<BulkBacklogs.Place> places = new HashSet<>();
     for (GroupBatches.Found group : groups.values()) {
@@ -76,8 +91,9 @@ public final class GroupCensus {
             }
           });
     }
-    Map<BulkBacklogs.Place, TopicLag> backlogs = BulkBacklogs.of(client, places);
-    return groups.values().stream().map(group -> row(group, topics, backlogs)).toList();
+    Map<BulkBacklogs.Place, TopicLag> backlogs = BulkBacklogs.of(cluster, places);
+    return new GroupCensus(
+        groups.values().stream().map(group -> row(group, topics, backlogs)).toList(), gaps);
   }
 
   private static Row row(

@@ -35,9 +35,9 @@ public record LagReport(
   /// Observes a group for a second, or for longer if it has members and commits nothing in that
   /// time.
   ///
-  /// @param showsKeys whether the verdict may quote the keys of a topic
+  /// @param showsKey whether the verdict may quote the key of a record
   public static LagReport of(
-      Client client, String id, LagSample earlier, Predicate<String> showsKeys)
+      Client client, String id, LagSample earlier, Predicate<StoredRecord<byte[], byte[]>> showsKey)
       throws InterruptedException {
     Thread.sleep(BETWEEN_SAMPLES.minus(earlier.age()));
     GroupDescription group = client.admin().groups().describe(id);
@@ -50,9 +50,7 @@ public record LagReport(
       verdict = verdict(group, history, earlier, now);
     }
     try {
-      if (verdict.partition().filter(each -> showsKeys.test(each.topic())).isPresent()) {
-        verdict = withKeys(client, verdict, now);
-      }
+      verdict = withKeys(client, verdict, now, showsKey);
     } catch (ClientException.Refused e) {
       // A user who may describe the group need not be allowed to read its topics.
     }
@@ -107,7 +105,11 @@ public record LagReport(
   }
 
   /// Checks whether one key accounts for most records of the lagging partition.
-  private static LagVerdict withKeys(Client client, LagVerdict verdict, LagSample now) {
+  private static LagVerdict withKeys(
+      Client client,
+      LagVerdict verdict,
+      LagSample now,
+      Predicate<StoredRecord<byte[], byte[]>> showsKey) {
     TopicPartition partition = verdict.partition().orElse(null);
     PartitionLag waiting = partition == null ? null : now.partitions().get(partition);
     if (verdict.cause() != LagVerdict.Cause.ONE_PARTITION || waiting == null || partition == null) {
@@ -121,7 +123,7 @@ public record LagReport(
       StoredRecord<byte[], byte[]> record = next.next(Deadline.NEVER);
       while (record != null) {
         byte[] key = record.key();
-        if (key != null) {
+        if (key != null && showsKey.test(record)) {
           keys.merge(new String(key, StandardCharsets.UTF_8), 1, Integer::sum);
         }
         records++;

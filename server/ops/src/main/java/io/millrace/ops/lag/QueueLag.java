@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The lag of a share group at one moment.
@@ -87,12 +86,12 @@ public record QueueLag(SortedMap<TopicPartition, Partition> partitions) {
     return new QueueLag(kept);
   }
 
-  /// Returns the lag without the keys of the records that hold up some topics.
-  public QueueLag withoutKeys(Predicate<String> topics) {
+  /// Returns the lag without the keys of the records that hold up some partitions.
+  public QueueLag withoutKeys(Set<TopicPartition> hidden) {
     SortedMap<TopicPartition, Partition> shown = new TreeMap<>(partitions);
     shown.replaceAll(
         (name, each) ->
-            topics.test(name.topic())
+            hidden.contains(name)
                 ? new Partition(withoutKey(each.status), each.records, each.seconds)
                 : each);
     return new QueueLag(shown);

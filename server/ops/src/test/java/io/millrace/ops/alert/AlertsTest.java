@@ -7,9 +7,9 @@ import io.millrace.ops.check.ClusterFacts.Broker;
 import io.millrace.ops.check.ClusterFacts.Directory;
 import io.millrace.ops.check.ClusterFacts.Partition;
 import io.millrace.ops.check.ClusterFacts.Topic;
-import io.millrace.ops.check.Seen;
 import io.millrace.ops.check.Survey;
 import io.millrace.ops.cluster.ClusterActivity;
+import io.millrace.ops.cluster.Seen;
 import io.millrace.protocol.message.DescribeActivityResponse;
 import io.millrace.protocol.message.DescribeActivityResponse.GroupActivity;
 import io.millrace.protocol.message.DescribeActivityResponse.ListenerCertificate;
@@ -77,7 +77,9 @@ final class AlertsTest {
         new AlertFacts(
             cluster,
             new Seen.Known<>(quorum),
-            ClusterActivity.merge(new TreeMap<>(Map.of(1, activity.build())), List.of()),
+            new Seen.Known<>(
+                ClusterActivity.merge(new TreeMap<>(Map.of(1, activity.build())), List.of())),
+            new Seen.Known<>(Set.of("jobs", "done")),
             mirrors,
             new Seen.Known<>(tables),
             NOW_MS));
@@ -156,6 +158,8 @@ final class AlertsTest {
     activity
         .groups(
             List.of(
+                GroupActivity.builder().name("jobs").lag(3).lagMs(-1).build(),
+                GroupActivity.builder().name("done").lagMs(-1).build(),
                 GroupActivity.builder().name("late").lag(1).lagMs(600_001).build(),
                 GroupActivity.builder()
                     .name("slow")
@@ -173,7 +177,8 @@ final class AlertsTest {
             "TransactionHoldsReadersBack: a (for 15 min)",
             "ConsumerLagHigh: slow (2,000 records, 45 s, growing)",
             "ConsumerLagHigh: late (1 record, 10 min)",
-            "NobodyConsumes: left (7 records)");
+            "NobodyConsumes: left (7 records)",
+            "NobodyConsumes: jobs (3 records)");
   }
 
   @Test
@@ -184,6 +189,8 @@ final class AlertsTest {
                 mirror(
                     300_001,
                     mirrored("behind", "mirroring", 60_001),
+                    mirrored("resting", "paused", 300_000),
+                    mirrored("ours", "promoted", 300_000),
                     mirrored("stuck", "halted", -1).toBuilder()
                         .problem("it has diverged")
                         .build())));
@@ -195,6 +202,7 @@ final class AlertsTest {
         .containsExactly(
             "MirrorProblem: stuck is halted: it has diverged",
             "MirrorBehind: behind (60 s)",
+            "MirrorBehind: resting (paused, 5 min)",
             "MirrorBehind: the group offsets of m (5 min)",
             "TableBehind: late (10 min)",
             "TableBehind: broken (no store)");

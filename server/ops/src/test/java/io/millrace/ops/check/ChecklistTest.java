@@ -7,6 +7,7 @@ import io.millrace.ops.check.ClusterFacts.Directory;
 import io.millrace.ops.check.ClusterFacts.Partition;
 import io.millrace.ops.check.ClusterFacts.Topic;
 import io.millrace.ops.check.Finding.Status;
+import io.millrace.ops.cluster.Seen;
 import io.millrace.protocol.message.DescribeArchiveResponse;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -152,8 +152,8 @@ public final class LogSlice implements RecordData, Closeable {
 
   /// A summary of the headers of some batches.
   ///
-  /// @param firstTimestamp the time of the newest record in the first of them, in milliseconds
-  ///   since the epoch; -1 if there is none
+  /// @param firstTimestamp the time of the newest record in the first of them that is no marker of
+  ///   a transaction, in milliseconds since the epoch; -1 if there is none
   public record Heads(long firstTimestamp, int batches, long records) {
     /// The average, rounded; 0 without a batch.
     public int recordsPerBatch() {
@@ -173,7 +173,9 @@ public final class LogSlice implements RecordData, Closeable {
     long records = 0;
     long at = 0;
     while (at + BatchHeader.SIZE <= start.position()) {
-      firstTimestamp = batches == 0 ? BatchHeader.maxTimestamp(start, 0) : firstTimestamp;
+      if (firstTimestamp == -1 && !BatchHeader.isControl(start, (int) at)) {
+        firstTimestamp = BatchHeader.maxTimestamp(start, (int) at);
+      }
       records += BatchHeader.recordCount(start, (int) at);
       batches++;
       at += BatchHeader.sizeInBytes(start, (int) at);

@@ -1,6 +1,7 @@
-package io.millrace.ops.check;
+package io.millrace.ops.cluster;
 
 import java.io.IOException;
+import java.util.Optional;
 
 /// Something that a cluster was asked for.
 public sealed interface Seen<T> {
@@ -9,6 +10,16 @@ public sealed interface Seen<T> {
 
   /// The cluster has refused, or has not answered.
   record Unknown<T>(String reason) implements Seen<T> {}
+
+  /// The answer, if there is one.
+  default Optional<T> known() {
+    return this instanceof Known<T>(T value) ? Optional.of(value) : Optional.empty();
+  }
+
+  /// Why there is no answer; empty if there is one.
+  default Optional<String> problem() {
+    return this instanceof Unknown<T>(String reason) ? Optional.of(reason) : Optional.empty();
+  }
 
   /// A request to a cluster.
   @FunctionalInterface
@@ -27,7 +38,7 @@ public sealed interface Seen<T> {
     }
   }
 
-  static <T> Seen<T> failed(String what, IOException failure) {
+  static <T> Seen<T> failed(String what, Exception failure) {
     return new Unknown<>("cannot describe %s (%s)".formatted(what, failure.getMessage()));
   }
 }
