@@ -3,6 +3,7 @@ package io.millrace.scenarios.swarm;
 import io.millrace.client.Client;
 import io.millrace.client.record.Format;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.metadata.config.TopicKeys;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirror;
 import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirrorTopic;
@@ -147,8 +148,10 @@ final class MirrorFeature implements Feature {
                   && (twin.offset() > record.offset()
                       || (twin.offset() == record.offset()
                           && Arrays.equals(twin.value(), record.value())));
+          boolean hasExpired = twin == null && mayBeExpiredByCompaction(record);
           // The source may have lost a later tombstone, which the copy has applied.
           if (!isThere
+              && !hasExpired
               && record.value() != null
               && record.offset() >= starts.getOrDefault(partition(record), 0L)
               && !world.hasReportedLoss(topic)) {
@@ -156,6 +159,17 @@ final class MirrorFeature implements Feature {
           }
         });
     return missing;
+  }
+
+  /// Compaction removes records past `retention.ms` too, and the start offset does not show that.
+  /// The source's settings count, so that a mirror which has copied them wrongly is found.
+  private boolean mayBeExpiredByCompaction(StoredRecord<?, ?> record) {
+    long ageMs = world.wallMs() - record.timeMs();
+    return world.site().configs(world.image(), record.topic()).stream()
+        .filter(
+            each -> each.get(TopicKeys.CLEANUP_POLICY).containsAll(List.of("compact", "delete")))
+        .map(each -> each.get(TopicKeys.RETENTION_MS))
+        .anyMatch(retentionMs -> retentionMs >= 0 && ageMs > retentionMs);
   }
 
   private static TopicPartition partition(StoredRecord<?, ?> record) {
