@@ -39,6 +39,11 @@ final class Entry {
   /// When the cluster acknowledged or showed it. From then on it has to be readable.
   long dueNanos = NEVER;
 
+  boolean isTransactional;
+
+  /// The records from this id on were sent after the marker of its transaction was written.
+  int firstIdAfterMarker = Integer.MAX_VALUE;
+
   /// Whether its transaction is known to be aborted.
   boolean isAborted;
 

@@ -123,6 +123,11 @@ final class Ledger {
     }
   }
 
+  /// Notes that the transactions of these records have their markers by now.
+  void noteMarkers(Collection<Entry> ended) {
+    ended.forEach(each -> each.firstIdAfterMarker = Math.min(each.firstIdAfterMarker, size()));
+  }
+
   /// Follows the metadata. Called after every step.
   @SuppressWarnings("ReferenceEquality")
   void watch(Site site) {

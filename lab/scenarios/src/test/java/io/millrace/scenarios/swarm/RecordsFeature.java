@@ -113,11 +113,13 @@ final class RecordsFeature implements Feature {
 
   private void transact(SimulatedHost host, BooleanSupplier stopped) throws InterruptedException {
     Tap protocol = dice.percent(30) ? ProductClients.TRANSACTIONS_V1 : ProductClients.NEWEST;
+    List<Entry> previous = List.of();
     try (Client client = world.site().connect(host, protocol, world.ledger().tap())) {
       while (!stopped.getAsBoolean()) {
         try (Transactions transactions = client.transactions(host.name(), TRANSACTION_TIMEOUT)) {
           while (!stopped.getAsBoolean()) {
-            transact(host, client, transactions);
+            List<Entry> committed = transact(host, client, transactions, previous);
+            previous = committed.isEmpty() ? previous : committed;
             host.clock().sleep(dice.millis(0, 400));
           }
         } catch (ClientException e) {
@@ -127,7 +129,11 @@ final class RecordsFeature implements Feature {
     }
   }
 
-  private void transact(SimulatedHost host, Client client, Transactions transactions)
+  /// Returns the records of the transaction; none if it was aborted.
+  ///
+  /// @param previous the records of this producer's last committed transaction
+  private List<Entry> transact(
+      SimulatedHost host, Client client, Transactions transactions, List<Entry> previous)
       throws InterruptedException {
     List<Entry> together = new ArrayList<>();
     List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
@@ -136,9 +142,11 @@ final class RecordsFeature implements Feature {
           transaction -> {
             for (int i = dice.between(1, 4); i > 0 && !world.topics("").isEmpty(); i--) {
               String topic = dice.pick(world.topics(""));
-              receipts.add(
-                  transaction.send(
-                      client.topic(topic), toRecord(topic, newEntry(topic, together))));
+              Entry entry = newEntry(topic, together);
+              entry.isTransactional = true;
+              receipts.add(transaction.send(client.topic(topic), toRecord(topic, entry)));
+              // A transaction gets no record in before the previous one has its markers.
+              var _ = receipts.getLast().thenRun(() -> world.ledger().noteMarkers(previous));
             }
             host.clock().sleep(dice.percent(10) ? dice.millis(0, 2_000) : dice.millis(0, 30));
             if (dice.percent(20)) {
@@ -147,7 +155,7 @@ final class RecordsFeature implements Feature {
           });
     } catch (GivenUp | ClientException.Aborted e) {
       together.forEach(each -> each.isAborted = true);
-      return;
+      return List.of();
     } catch (InterruptedException | ClientException e) {
       throw e;
     } catch (Exception e) {
@@ -156,6 +164,7 @@ final class RecordsFeature implements Feature {
     for (int i = 0; i < together.size(); i++) {
       world.ledger().acknowledge(together.get(i), receipts.get(i).join());
     }
+    return together;
   }
 
   @Override
@@ -172,6 +181,7 @@ final class RecordsFeature implements Feature {
     world.attend();
     // A record that can be read is a promise too, and so are the others of its transaction.
     for (TopicAudit audit : audits) {
+      world.ledger().noteMarkers(audit.present());
       for (Entry seen : audit.present()) {
         for (Entry each : seen.isAborted ? List.<Entry>of() : seen.together) {
           if (each == seen || wasWrittenToItsTopic(each)) {

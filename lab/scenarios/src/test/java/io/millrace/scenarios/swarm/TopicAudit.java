@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Judges the committed records of one topic, as a cluster serves them:
 ///
 /// - An acknowledged record is there, unless a documented rule has removed it, or the product has
-///   reported its loss.
+///   reported its loss, or that of its transaction's marker.
 /// - An aborted or trimmed record is not, and no value outlives a later one or its tombstone.
 /// - Records are unchanged, in order, and at the offsets that were acknowledged.
 ///
@@ -137,7 +137,7 @@ final class TopicAudit {
   }
 
   private void checkMissing(Entry entry) {
-    if (topic.isReportedLost(entry)) {
+    if (isLossReported(entry)) {
       return;
     }
     Entry last = newest.get(slot(entry));
@@ -156,6 +156,11 @@ final class TopicAudit {
                     topic.entries.stream()
                         .filter(each -> slot(each).equals(slot(entry)))
                         .toList()));
+  }
+
+  /// A transaction whose marker is lost counts as aborted in that partition.
+  private boolean isLossReported(Entry entry) {
+    return topic.isReportedLost(entry) || topic.mayHaveLostMarker(entry);
   }
 
   /// A job replaces no other. Retention may remove it from disk while the store has older ones.
@@ -182,7 +187,7 @@ final class TopicAudit {
                         && (later.offset < 0 || entry.offset < 0 || later.offset > entry.offset)
                         && (later.isTombstone
                             || later.isExcused
-                            || topic.isReportedLost(later)
+                            || isLossReported(later)
                             || mayHaveExpired(later)));
   }
 }

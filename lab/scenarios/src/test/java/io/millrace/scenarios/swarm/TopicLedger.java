@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /// The records of one topic id, and the documented rules that may have removed some. A node may
 /// apply a setting long after it was changed, so a rule counts until the next audit.
@@ -161,6 +162,33 @@ final class TopicLedger {
             range ->
                 entry.offset < 0
                     || (range.getKey() <= entry.offset && entry.offset <= range.getValue()));
+  }
+
+  /// Whether the marker of a record's transaction may be among the offsets that were reported as
+  /// lost. Clients do not learn a marker's offset. It is one that no record has, after the
+  /// transaction's records and before those that were sent when the marker had been written.
+  boolean mayHaveLostMarker(Entry entry) {
+    PartitionLedger partition = partition(entry.partition);
+    if (!entry.isTransactional || entry.offset < 0 || partition.reported.isEmpty()) {
+      return false;
+    }
+    long after =
+        entry.together.stream()
+            .filter(each -> each.topic == this && each.partition == entry.partition)
+            .mapToLong(each -> each.offset)
+            .reduce(entry.offset, Math::max);
+    long before =
+        partition.holders.values().stream()
+            .filter(each -> each.id >= entry.firstIdAfterMarker && !each.isAbandoned)
+            .mapToLong(each -> each.offset)
+            .reduce(Long.MAX_VALUE, Math::min);
+    return partition.reported.entrySet().stream()
+        .flatMapToLong(
+            range ->
+                LongStream.rangeClosed(
+                    Math.max(range.getKey(), after + 1), Math.min(range.getValue(), before - 1)))
+        .mapToObj(partition.holders::get)
+        .anyMatch(holder -> holder == null || holder.isAbandoned);
   }
 
   /// Notes the offset that the cluster has given a record.
