@@ -40,7 +40,7 @@ const TICKS = { ms: TICK_MS, seconds: TICK_MS.map((ms) => ms / 1000) };
 /** Each formats a value, and gets the largest one of an axis too. */
 const UNITS = {
   bytes: (value) => size(value),
-  count: (value) => compact.format(value),
+  count: (value) => compact(value),
   ms: duration,
   seconds: (value, largest) => duration(value * 1000, largest && largest * 1000),
 };
@@ -70,7 +70,7 @@ function select(chart, found) {
     return { shown, leftOut: 0 };
   }
   const sum = (line) => line.values.reduce((total, value) => total + value, 0);
-  const matching = found.filter((line) => line.metric === chart.each).sort((a, b) => sum(b) - sum(a));
+  const matching = found.filter((line) => line.metric === chart.each && sum(line) > 0).sort((a, b) => sum(b) - sum(a));
   const shown = matching.slice(0, COLORS.length)
     .map((line) => ({ ...line, label: line.partition < 0 ? line.subject : `partition ${line.partition}` }))
     .sort((a, b) => a.label.localeCompare(b.label, undefined, { numeric: true }));

@@ -1,7 +1,11 @@
 // Formats numbers, sizes and times.
 
 export const number = new Intl.NumberFormat();
-export const compact = new Intl.NumberFormat(undefined, { notation: 'compact', maximumSignificantDigits: 3 });
+const digits = (most) => new Intl.NumberFormat(undefined, { notation: 'compact', maximumSignificantDigits: most });
+const [two, three] = [digits(2), digits(3)];
+
+/** Formats a rate or a count in a few characters. */
+export const compact = (value) => (value < 1 ? two : three).format(value);
 
 export const count = (amount, one, many = `${one}s`) => `${number.format(amount)} ${amount === 1 ? one : many}`;
 

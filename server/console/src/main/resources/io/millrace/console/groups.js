@@ -18,7 +18,7 @@ export const GROUP_COLUMNS = [
   ['State', (line) => stateBadge(line.state), '', (line) => line.state],
   ['Topics', topics, 'minor', (line) => line.topics[0] ?? ''],
   ['Members', (line) => orUnknown(line.members), 'number', (line) => line.members],
-  ['Records/s', (line) => orDash(line.recordsOut, compact.format), 'number', (line) => line.recordsOut],
+  ['Records/s', (line) => orDash(line.recordsOut, compact), 'number', (line) => line.recordsOut],
   // An unknown lag comes first, because it may be the largest.
   ['Lag', lag, 'number', (line) => (line.behind < 0 ? Infinity : line.behind)],
   ['Lag in time', (line) => orDash(line.seconds * 1000, duration), 'number', (line) => line.seconds],

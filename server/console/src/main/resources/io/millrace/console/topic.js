@@ -59,7 +59,7 @@ function topicFacts(topic) {
       set('Replicas', number.format(line.replicas));
       set('Records', recordsOf(line));
       set('Size', ...(line.bytes < 0 && !line.storeBytes ? [] : [sizeOf(line)]));
-      set('Records/s', ...(line.recordsIn > 0 ? [compact.format(line.recordsIn)] : []));
+      set('Records/s', ...(line.recordsIn > 0 ? [compact(line.recordsIn)] : []));
       set('Masked', ...joined(masked));
     },
     settings: (settings) => set('Retention', cleanup(settings)),

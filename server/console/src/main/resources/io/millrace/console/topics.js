@@ -28,7 +28,7 @@ export async function showTopics() {
     ['Replicas', (line) => number.format(line.replicas), 'number minor', (line) => line.replicas],
     ['Records', recordsOf, 'number', (line) => line.records],
     ['Size', sizeOf, 'number', totalBytes],
-    ['Records/s', (line) => orDash(line.recordsIn, compact.format), 'number', (line) => line.recordsIn],
+    ['Records/s', (line) => orDash(line.recordsIn, compact), 'number', (line) => line.recordsIn],
     ['In/s', (line) => orDash(line.bytesIn, size), 'number minor', (line) => line.bytesIn],
     ['Out/s', (line) => orDash(line.bytesOut, size), 'number minor', (line) => line.bytesOut],
   ], {
