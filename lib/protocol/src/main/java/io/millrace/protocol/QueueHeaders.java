@@ -35,6 +35,9 @@ public final class QueueHeaders {
   /// The id of the source topic, whose name may be reused.
   public static final String DEAD_TOPIC_ID = "millrace.dlq.topic.id";
 
+  /// In a dead letter of a dead letter, the topic in which the record first died.
+  public static final String DEAD_FIRST_TOPIC = "millrace.dlq.first.topic";
+
   /// How the last delivery ended: `rejected`, `released`, `lock_expired`, `consumer_closed`, or
   /// `unknown`.
   public static final String DEAD_REASON = "millrace.dlq.reason";

@@ -26,7 +26,7 @@ record Broker(
                           BrokerMode.forId(each.mode()).orElse(BrokerMode.NORMAL)))
               .toList();
     } catch (IOException e) {
-      // Kafka before 4.0 cannot list brokers that are down. The metadata has the others.
+      // The client retries, and knows at least the brokers that serve.
       return client.nodes().stream()
           .map(
               each -> new Broker(each.id(), each.endpoint(), each.rack(), false, BrokerMode.NORMAL))

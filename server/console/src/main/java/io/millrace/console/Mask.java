@@ -13,9 +13,9 @@ import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -66,7 +66,12 @@ record Mask(SortedSet<String> fields) {
 
   private static List<String> steps(String name) {
     return List.of(
-        name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "").split("\\.", -1));
+        Normalizer.normalize(name, Normalizer.Form.NFKC)
+            .toUpperCase(Locale.ROOT)
+            .toLowerCase(Locale.ROOT)
+            .replace("_", "")
+            .replace("-", "")
+            .split("\\.", -1));
   }
 
   DecodedRecord apply(DecodedRecord record) {
@@ -82,17 +87,16 @@ record Mask(SortedSet<String> fields) {
         DecodedRecord.with(stored, key.bytes, value.bytes, headers), key.decoded, value.decoded);
   }
 
-  /// A path may go on from the name of a header into its JSON.
+  /// Most headers are plain text, and stay unless a path leads into them by name.
   private static Header hide(Header header, List<List<String>> paths) {
-    List<String> name = steps(header.name());
-    List<List<String>> within =
-        rests(paths, header.name()).contains(List.of())
-            ? List.of(List.of())
-            : paths.stream()
-                .filter(path -> Collections.indexOfSubList(path, name) == 0)
-                .map(path -> path.subList(name.size(), path.size()))
-                .toList();
-    return new Header(header.name(), hide(new Part(header.value(), null), within).bytes);
+    List<List<String>> within = rests(paths, header.name());
+    String lastStep = steps(header.name()).getLast();
+    boolean isNamed =
+        within.contains(List.of()) || paths.stream().anyMatch(path -> path.contains(lastStep));
+    boolean isJson = String.valueOf(header.text()).stripLeading().matches("(?s)[{\\[].*");
+    return isNamed || isJson
+        ? new Header(header.name(), hide(new Part(header.value(), null), within).bytes)
+        : header;
   }
 
   @SuppressWarnings("ArrayRecordComponent") // parts are never compared

@@ -8,7 +8,6 @@ import io.millrace.client.record.Header;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.metadata.TopicNames;
-import io.millrace.metadata.config.MaskRules;
 import io.millrace.protocol.QueueHeaders;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeMaskRequest;
@@ -16,6 +15,7 @@ import io.millrace.protocol.message.DescribeMaskResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// The masks of the user of one request, by topic. If the cluster cannot be asked, methods throw.
@@ -23,8 +23,11 @@ final class Masks {
   /// A changed setting reaches a running search or export within this time.
   private static final Duration LIFETIME = Duration.ofSeconds(5);
 
-  /// Any producer can write headers that name topics.
-  private static final int MAX_TOPICS = 100;
+  /// Limits the cache, since any producer can write headers that name topics.
+  private static final int MAX_TOPICS = 1_000;
+
+  private static final List<String> SOURCES =
+      List.of(QueueHeaders.DEAD_TOPIC, QueueHeaders.DEAD_FIRST_TOPIC);
 
   private final Client client;
   private final Map<String, Mask> known = new HashMap<>();
@@ -40,16 +43,16 @@ final class Masks {
       sinceNanos = System.nanoTime();
     }
     if (known.size() >= MAX_TOPICS && !known.containsKey(topic)) {
-      return Mask.of(MaskRules.EVERYTHING);
+      known.clear();
     }
     return known.computeIfAbsent(topic, this::ask);
   }
 
-  /// A dead letter is a copy of a record, so it also has the mask of the topic that it came from.
+  /// A dead letter is a copy of a record, so it also has the masks of the topics that it came from.
   Mask of(StoredRecord<byte[], byte[]> record) {
     Mask mask = of(record.topic());
     for (Header header : record.headers()) {
-      String source = header.name().equals(QueueHeaders.DEAD_TOPIC) ? header.text() : null;
+      String source = SOURCES.contains(header.name()) ? header.text() : null;
       if (source != null && source.length() <= TopicNames.MAX_LENGTH) {
         mask = mask.plus(of(source));
       }

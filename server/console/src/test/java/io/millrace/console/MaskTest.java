@@ -42,6 +42,7 @@ final class MaskTest {
           value.card       | {'card':1} trailing                         | ***
           value.card       | card=4111                                   | ***
           value.card       | '{\\'card\\':1}'                            | ***
+          value.straße.café | {'STRASSE':{'cafe\\u0301':1}}               | {'STRASSE':{'cafe\u0301':'***'}}
           value            | {'a':1}                                     | ***
           key.card         | {'card': 1}                                 | {'card': 1}
           """)
@@ -77,9 +78,12 @@ final class MaskTest {
             Header.of("meta", "{\"email\":1,\"id\":2}"),
             Header.of("meta", "email=1"),
             Header.of("meta.id", "3"),
+            Header.of("app.meta", "{\"email\":5}"),
+            Header.of("ctx", " {\"meta\":{\"email\":6}}"),
             Header.of("meta.email", "4"));
     assertThat(masked("header.meta.email", record).headers())
-        .hasToString("[meta={\"email\":\"***\",\"id\":2}, meta=***, meta.id=3, meta.email=***]");
+        .hasToString(
+            "[meta={\"email\":\"***\",\"id\":2}, meta=***, meta.id=3, app.meta={\"email\":\"***\"}, ctx={\"meta\":{\"email\":\"***\"}}, meta.email=***]");
   }
 
   /// Every secret is below a field of the path, at random depths.

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.client.Client;
 import io.millrace.client.Subscription;
+import io.millrace.client.Topic;
+import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.record.Format;
+import io.millrace.client.record.NewRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.test.TestBroker;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +102,51 @@ final class MaskedDataTest {
     assertThat(visitor.call("GET newest?topic=dlq&key=4111", "")).isEmpty();
     assertThatThrownBy(() -> visitor.call("POST copy?topic=dlq&to=open", ""))
         .hasMessageContaining("masked for you");
+  }
+
+  @Test
+  void aLetterThatDiesAgainAndAgainKeepsTheMask() throws Exception {
+    Client client = broker.client();
+    String source = "t";
+    for (String letters : List.of("dlq.one", "dlq.two", "dlq.three")) {
+      visitor.call(
+          "POST create-topic?topic=" + letters, "errors.deadletterqueue.group.enable=true");
+      client
+          .admin()
+          .settings()
+          .change(
+              SettingsOf.GROUP,
+              letters,
+              Map.of(
+                  "share.auto.offset.reset",
+                  Optional.of("earliest"),
+                  "errors.deadletterqueue.topic.name",
+                  Optional.of(letters)));
+      try (Subscription _ =
+          client
+              .queue(letters, List.of(client.topic(source, Format.bytes(), Format.bytes())))
+              .rejectIf(_ -> true)
+              .start(
+                  _ -> {
+                    throw new IllegalStateException("on purpose");
+                  })) {
+        var _ = broker.records(letters, 2);
+      }
+      assertThat(visitor.call("POST page?topic=" + letters, ""))
+          .contains("Oslo")
+          .doesNotContain("'" + SECRET);
+      source = letters;
+    }
+  }
+
+  @Test
+  void lettersFromManyTopicsWithoutMasksAreShown() throws Exception {
+    Topic<String, String> letters = broker.client().topic("open");
+    for (int i = 0; i < 1100; i++) {
+      var _ = letters.post(NewRecord.of("k", "v").withHeader("__dlq.errors.topic", "t" + i));
+    }
+    broker.client().flush();
+    assertThat(visitor.export("topic=open&format=jsonl")).hasLineCount(1100).doesNotContain("***");
   }
 
   @Test

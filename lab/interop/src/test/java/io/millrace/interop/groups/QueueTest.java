@@ -176,7 +176,7 @@ final class QueueTest {
   }
 
   @Test
-  void aLetterThatDiesAgainNamesOnlyItsLastDeath() throws Exception {
+  void aLetterThatDiesAgainNamesItsLastDeathAndItsFirstTopic() throws Exception {
     ShareQueue queue = queue("twice").withDeadLetters();
     queue.produce(List.of(withHeader("twice", "value", QueueHeaders.DEAD_TOPIC, "first")), "none");
     try (ShareWire member = queue.join()) {
@@ -186,6 +186,8 @@ final class QueueTest {
     assertThat(ShareQueue.headers(queue.awaitDeadLetters(1).getFirst()))
         .filteredOn(header -> header.startsWith(QueueHeaders.DEAD_TOPIC))
         .containsExactly("__dlq.errors.topic=twice");
+    assertThat(ShareQueue.headers(queue.awaitDeadLetters(1).getFirst()))
+        .contains("millrace.dlq.first.topic=first");
   }
 
   /// Kafka drops such letters, or writes them without their content (#22905).

@@ -59,6 +59,8 @@ public final class Cluster implements Closeable {
   private final SilentNodes silentNodes;
   private final Map<Coordinated, Node> coordinators = new ConcurrentHashMap<>();
 
+  private volatile Net.@Nullable Endpoint preferred;
+
   private record Coordinated(CoordinatorKind kind, String key) {}
 
   public Cluster(Host machine, ClusterSettings settings) {
@@ -121,6 +123,16 @@ public final class Cluster implements Closeable {
 
   public Metadata metadata() {
     return metadata;
+  }
+
+  /// The broker that an operator's requests try first, since they do not retry; null for the first
+  /// bootstrap address.
+  public Net.@Nullable Endpoint preferred() {
+    return preferred;
+  }
+
+  public void prefer(Net.Endpoint broker) {
+    preferred = broker;
   }
 
   /// Returns the deadline for a request sent now.

@@ -22,9 +22,17 @@ public final class MaskRules {
   private static final int MAX_CHARS = 10_000;
   private static final Pattern WORD =
       Pattern.compile("\\G[\\s,]*+(?:\"([^\"]++)\"|([^\\s,;\"]++|;))(?:(?<=;)|(?=[\\s,;]|$))");
+
+  /// A step that would be an index, a wildcard or another language's syntax matches no field.
+  private static final String STEP = "(?!(-?\\d++|\\$|[-_]++)(\\.|$)|/)[^.*?|,;'\\[\\]]++(?<!:)";
+
   private static final Pattern FIELD =
-      Pattern.compile("(key|value|header)(\\.(?!\\d++(\\.|$))[^.*\\[\\]]++)*+");
-  private static final Pattern PRINCIPAL = Pattern.compile("User:\\*|(User|Group):[^*]++");
+      Pattern.compile("(?!.* (for|except) )(key|value|header)(\\." + STEP + ")*+");
+
+  /// Quotes around several principals would make one name of them.
+  private static final Pattern PRINCIPAL =
+      Pattern.compile("User:\\*|(User|Group):(?!.*[ ,;](User|Group):)[^*]++");
+
   private static final String EXAMPLE =
       "must be like 'value.card, header.token for Group:support except User:ann', but ";
 
@@ -90,7 +98,12 @@ public final class MaskRules {
     for (String word : words) {
       if (!form.matcher(word).matches()) {
         throw new IllegalArgumentException(
-            EXAMPLE + "'" + word + "' is not " + expected + ", without wildcards or indexes");
+            EXAMPLE
+                + "'"
+                + word
+                + "' is not "
+                + expected
+                + ", without wildcards or indexes. Quotes may enclose only one");
       }
     }
     return List.copyOf(words);

@@ -28,6 +28,8 @@ final class MaskRulesTest {
     assertThat(RULES.fieldsFor("support", List.of("tom"))).doesNotContain("key");
     assertThat(MaskRules.parse("key for User:*").fieldsFor("bob", List.of()))
         .containsExactly("key");
+    assertThat(MaskRules.parse("value._id.$oid header.x:y value.3ds").fieldsFor("bob", List.of()))
+        .hasSize(3);
     assertThat(MaskRules.parse(" ").fieldsFor("bob", List.of())).isEmpty();
   }
 
@@ -42,6 +44,16 @@ final class MaskRulesTest {
           value.items[0].card            | without wildcards or indexes
           value.cards.0.number           | without wildcards or indexes
           value.cards.0                  | without wildcards or indexes
+          "value.email, value.phone"     | Quotes may enclose only one
+          "value.a for Group:support"    | Quotes may enclose only one
+          key for "User:a, User:b"       | Quotes may enclose only one
+          value.'email'                  | is not a path
+          value.$.email                  | is not a path
+          value./email                   | is not a path
+          value.emai?                    | is not a path
+          value.items.-1.card            | is not a path
+          value.email:                   | is not a path
+          value._                        | is not a path
           value.*                        | without wildcards or indexes
           for User:ann                   | a rule names no field
           key for                        | nobody follows 'for'

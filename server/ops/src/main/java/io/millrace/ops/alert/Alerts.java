@@ -14,7 +14,6 @@ import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirror;
 import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirrorTopic;
 import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.DescribeTablesResponse.DescribedTable;
-import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -105,8 +104,7 @@ public final class Alerts {
     }
     for (ClusterFacts.Broker broker : facts.cluster().brokers()) {
       int id = broker.id();
-      if (broker.directories() instanceof Seen.Unknown<?>(String reason)
-          && !reason.contains(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.name())) {
+      if (broker.isSilent()) {
         fire(Alert.NODE_DOWN, Kind.NODE, id, "Broker " + id + " is not responding");
       }
       for (ClusterFacts.Directory directory : known(broker.directories()).orElse(List.of())) {

@@ -45,6 +45,9 @@ final class BrokerChecks {
       evidence.fault(found);
     }
     cluster.downBrokers().forEach(id -> evidence.fault("down", name(id)));
+    cluster.brokers().stream()
+        .filter(Broker::isSilent)
+        .forEach(each -> evidence.gap("not responding", name(each.id())));
     return evidence.conclude(found);
   }
 

@@ -2,6 +2,7 @@ package io.millrace.ops.check;
 
 import io.millrace.ops.cluster.Seen;
 import io.millrace.protocol.message.DescribeArchiveResponse;
+import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,15 @@ public record ClusterFacts(
       int id,
       @Nullable String rack,
       Seen<Map<String, String>> settings,
-      Seen<List<Directory>> directories) {}
+      Seen<List<Directory>> directories) {
+    /// Whether it has neither described its log directories nor refused to.
+    public boolean isSilent() {
+      return directories
+          .problem()
+          .filter(why -> !why.contains(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.name()))
+          .isPresent();
+    }
+  }
 
   /// A log directory.
   ///

@@ -36,7 +36,11 @@ final class TopicChecks {
     Set<String> hidden = new HashSet<>();
     for (Broker broker : cluster.brokers()) {
       if (!(broker.directories() instanceof Seen.Known<List<Directory>>(var directories))) {
-        return Optional.of("ACLs may hide topics, and the log directories would have shown that");
+        return Optional.of(
+            broker.isSilent()
+                ? BrokerChecks.name(broker.id())
+                    + " does not respond, and may have topics that ACLs hide"
+                : "ACLs may hide topics, and the log directories would have shown that");
       }
       directories.forEach(each -> hidden.addAll(each.replicas().keySet()));
     }

@@ -3,6 +3,7 @@ package io.millrace.ops.cluster;
 import io.millrace.client.Client;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.internal.access.Machinery;
+import io.millrace.connection.SupportedVersions;
 import io.millrace.host.Net;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.BrokerMode;
@@ -92,6 +93,7 @@ public final class ClusterOperations {
 
   public ClusterOperations(Cluster cluster) {
     this.cluster = cluster;
+    Optional.ofNullable(cluster.preferred()).ifPresent(known::add);
     known.addAll(cluster.settings().bootstrap());
   }
 
@@ -119,13 +121,16 @@ public final class ClusterOperations {
 
   /// Whether a broker knows an API.
   public boolean has(ApiKey api) throws IOException {
-    return cluster.pool().versions(anyBroker(), cluster.requestDeadline()).has(api);
+    return versions().has(api);
+  }
+
+  private SupportedVersions versions() throws IOException {
+    return cluster.pool().versions(anyBroker(), cluster.requestDeadline());
   }
 
   /// Returns the brokers that serve, and no topics.
   MetadataResponse brokers() throws IOException {
-    return (MetadataResponse)
-        send(ApiKey.METADATA, 12, MetadataRequest.builder().topics(List.of()).build());
+    return metadata(MetadataRequest.builder().topics(List.of()).build());
   }
 
   /// Whether ACLs may hide something from the user. Apache Kafka does not tell.
@@ -139,15 +144,16 @@ public final class ClusterOperations {
         .isPresent();
   }
 
-  /// Returns all brokers, including fenced ones.
+  /// Returns all brokers, including fenced ones. Kafka before 4.0 leaves those out.
   public DescribeClusterResponse cluster() throws IOException {
+    int version = versions().newest(ApiKey.DESCRIBE_CLUSTER, 2);
     return (DescribeClusterResponse)
         send(
             ApiKey.DESCRIBE_CLUSTER,
-            2,
+            version,
             DescribeClusterRequest.builder()
                 .endpointType(BROKER_ENDPOINTS)
-                .includeFencedBrokers(true)
+                .includeFencedBrokers(version >= 2)
                 .build());
   }
 
@@ -283,7 +289,26 @@ public final class ClusterOperations {
             .allowAutoTopicCreation(false)
             .includeTopicAuthorizedOperations(withPermissions)
             .build();
-    return (MetadataResponse) send(ApiKey.METADATA, 12, request);
+    return metadata(request);
+  }
+
+  /// Any broker answers this by itself, so a failure is its own. The next one is then tried, and
+  /// remembered for later operations of the same client.
+  private MetadataResponse metadata(MetadataRequest request) throws IOException {
+    for (int left = known.size() - 1; ; left--) {
+      Net.Endpoint broker = anyBroker();
+      try {
+        var response =
+            (MetadataResponse)
+                send(broker, ApiKey.METADATA, 12, request, cluster.settings().requestTimeout());
+        cluster.prefer(broker);
+        return response;
+      } catch (IOException e) {
+        if (left == 0) {
+          throw e;
+        }
+      }
+    }
   }
 
   /// Describes the log directories of one broker.

@@ -1,6 +1,5 @@
 package io.millrace.ops.lag;
 
-import io.millrace.client.Client;
 import io.millrace.client.admin.GroupDescription;
 import io.millrace.client.admin.QueueStatus;
 import io.millrace.metadata.config.GroupKeys;
@@ -12,7 +11,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +21,6 @@ public record QueueReport(GroupDescription group, QueueLag lag) {
   /// @param what safe to print, except for the names of clients and the broker's messages
   /// @param cure empty if there is nothing to do
   public record Finding(String what, String cure) {}
-
-  public static QueueReport of(Client client, String id, Set<TopicPartition> led) {
-    return new QueueReport(client.admin().groups().describe(id), QueueLag.of(client, id, led));
-  }
 
   /// Returns the findings about the group, and then those about each partition.
   public List<Finding> findings() {

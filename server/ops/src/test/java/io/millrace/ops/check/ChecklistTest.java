@@ -106,6 +106,14 @@ final class ChecklistTest {
         .containsExactly(Check.ALERTS, Check.RESTORE_REHEARSAL);
   }
 
+  /// Without a controller, nobody fences it.
+  @Test
+  void aSilentBrokerDoesNotCountAsServing() {
+    directories = new Seen.Unknown<>("no response in time");
+    assertThat(with(Status.NOT_CHECKED)).contains(Check.BROKERS);
+    assertThat(found(Check.BROKERS)).isEqualTo("not responding: broker 1");
+  }
+
   @Test
   void namesAreStable() {
     assertThat(String.join(" ", findings().stream().map(each -> each.check().id()).toList()))
@@ -239,7 +247,7 @@ final class ChecklistTest {
   void whatIsRefusedDoesNotPass() {
     brokerSettings = new Seen.Unknown<>("denied");
     topicSettings = new Seen.Unknown<>("denied");
-    directories = new Seen.Unknown<>("denied");
+    directories = new Seen.Unknown<>("cannot describe them (CLUSTER_AUTHORIZATION_FAILED)");
     voters = new Seen.Unknown<>("denied");
     store = new Seen.Unknown<>("denied");
     assertThat(with(Status.PASSED)).containsExactly(Check.BROKERS);

@@ -30,15 +30,22 @@ record DeadLetter(SharePartitionKey key, String topic, long nowMs) {
   /// Appends a copy of a record.
   void appendCopy(RecordBatchBuilder batch, StateRange state, RecordCursor record) {
     List<RecordHeader> headers = new ArrayList<>();
+    ByteBuffer firstTopic = null;
     while (record.nextHeader()) {
       String name = record.headerKey();
       ByteBuffer value = record.headerValue();
-      if (name.equals(QueueHeaders.DELIVER_AT) && !isPastTime(value)) {
+      if (name.equals(QueueHeaders.DEAD_FIRST_TOPIC)
+          || (name.equals(QueueHeaders.DEAD_TOPIC) && firstTopic == null)) {
+        firstTopic = value;
+      } else if (name.equals(QueueHeaders.DELIVER_AT) && !isPastTime(value)) {
         // The dead-letter topic might refuse it.
         headers.add(new RecordHeader(QueueHeaders.DEAD_DELIVER_AT, value));
       } else if (!name.equals(QueueHeaders.ONLY_GROUP) && !isOfEarlierDeath(name)) {
         headers.add(new RecordHeader(name, value));
       }
+    }
+    if (firstTopic != null) {
+      headers.add(new RecordHeader(QueueHeaders.DEAD_FIRST_TOPIC, firstTopic));
     }
     headers.addAll(origin(state, record.offset()));
     headers.add(header(QueueHeaders.DEAD_TIMESTAMP, record.timestamp()));
