@@ -7,7 +7,7 @@ import signal
 import sys
 import time
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, Producer, libversion
 
 bootstrap, topic, prefix = sys.argv[1:]
 stopped = []
@@ -22,9 +22,13 @@ common = {"bootstrap.servers": bootstrap, "reconnect.backoff.max.ms": 1000}
 producer = Producer({**common, "enable.idempotence": True, "compression.type": "snappy"})
 consumer = Consumer({**common, "group.id": "librdkafka", "auto.offset.reset": "earliest"})
 consumer.subscribe([topic])
+# Before 2.3, librdkafka fails for good if a batch that may have been stored was not, and the next
+# one is refused as out of order (its issue 4438). A broker that is killed can cause that.
+pipelines = libversion()[1] >= 0x02030000
 for number in itertools.takewhile(lambda _: not stopped, itertools.count()):
-    producer.produce(topic, f"word {prefix}{number}", on_delivery=report)
     producer.poll(0)
+    if pipelines or len(producer) == 0:
+        producer.produce(topic, f"word {prefix}{number}", on_delivery=report)
     for record in consumer.consume(1000, 0.1):
         if not record.error():
             print(f"read {record.value().decode()}", flush=True)

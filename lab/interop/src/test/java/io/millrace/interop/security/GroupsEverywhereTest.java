@@ -72,7 +72,7 @@ final class GroupsEverywhereTest {
   private static final String TOPIC = "guarded";
   private static final Pattern REFUSAL =
       Pattern.compile(
-          "rrorCode=(29|30|31|53|65)\\b|\\w+_AUTHORIZATION_FAILED|^40[13]|status=403|\"isRefused\":true|(?<=User:ann\\d) needs");
+          "rrorCode=(29|30|31|53|65)\\b|\\w+_AUTHORIZATION_FAILED|^40[13]|status=403|\"isRefused\":true|(?<=User:ann\\d) needs|belongs to no subject");
   private static final String QUERY =
       "?topic=guarded&group=workers&subject=guarded-value&user=bob&operation=read&resource=topic:other&key=k&node=1&level=NONE&before=0&name=retention.ms&wait=0&limit=1&partition=0&partitions=3&kind=node&at=0&id={id}";
 
@@ -318,7 +318,7 @@ final class GroupsEverywhereTest {
     } else if (route.contains("/topics/")) {
       return "{'records':[{'value':1}]}";
     }
-    return route.endsWith("/page") ? "" : Web.schema("AVRO", "'int'");
+    return route.matches(".*/(page|create-topic)") ? "" : Web.schema("AVRO", "'int'");
   }
 
   /// Requests change the cluster, so only what ACLs decide is compared: refusals, and what a list
