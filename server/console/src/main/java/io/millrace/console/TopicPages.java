@@ -122,10 +122,12 @@ final class TopicPages {
     }
   }
 
-  /// @param body settings, as `name=value` on each line
+  /// @param body settings, as `name=value` on each line, if the parameter `settings` is `yes`.
+  ///   Earlier versions ignored the body, so scripts may send any
   static void create(Client client, Parameters given, String body) {
     Map<String, String> settings = new TreeMap<>();
-    for (String line : body.lines().filter(each -> !each.isBlank()).toList()) {
+    String lines = given.text("settings", "no").equals("yes") ? body : "";
+    for (String line : lines.lines().filter(each -> !each.isBlank()).toList()) {
       String[] parts = line.split("=", 2);
       String name = parts[0].strip();
       if (parts.length < 2 || name.isEmpty()) {

@@ -23,7 +23,8 @@ export function showNewTopic() {
   const describe = () => showCommand('topic', 'create', operand(name.value || 'NAME'), ...flag('-p', partitions.value),
     ...flag('-r', replicas.value), ...settings().flatMap((setting) => flag('-c', setting)));
   const fields = form(async () => {
-    await change('create-topic', { topic: name.value, partitions: partitions.value, replicas: replicas.value }, settings().join('\n'));
+    await change('create-topic', { topic: name.value, partitions: partitions.value, replicas: replicas.value, settings: 'yes' },
+      settings().join('\n'));
     location.hash = address('topic', name.value);
   }, nameLabel, partitionsLabel, replicasLabel, policyLabel, retentionLabel, moreLabel, element('button', {}, 'Create'));
   fields.className = 'card sheet';

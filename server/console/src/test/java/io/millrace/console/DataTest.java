@@ -77,7 +77,7 @@ final class DataTest {
 
   @Test
   void aResetUsesTheOffsetsOfItsPreview() throws Exception {
-    visitor.call("POST create-topic?topic=t&partitions=2", "retention.ms = 1d\n");
+    visitor.call("POST create-topic?settings=yes&topic=t&partitions=2", "retention.ms = 1d\n");
     assertThat(visitor.call("GET settings?topic=t", ""))
         .contains("'retention.ms','value':'86400000'");
     visitor.call("POST send?topic=t", "{'value':0,'partition':1}");

@@ -40,7 +40,7 @@ final class MaskedDataTest {
   @BeforeEach
   void createTopics() throws Exception {
     visitor.call(
-        "POST create-topic?topic=t&partitions=2",
+        "POST create-topic?settings=yes&topic=t&partitions=2",
         "console.mask=key value.card header.card\nretention.ms=-1");
     visitor.call("POST create-topic?topic=open", "");
     visitor.call(
@@ -110,7 +110,8 @@ final class MaskedDataTest {
     String source = "t";
     for (String letters : List.of("dlq.one", "dlq.two", "dlq.three")) {
       visitor.call(
-          "POST create-topic?topic=" + letters, "errors.deadletterqueue.group.enable=true");
+          "POST create-topic?settings=yes&topic=" + letters,
+          "errors.deadletterqueue.group.enable=true");
       client
           .admin()
           .settings()
@@ -169,7 +170,7 @@ final class MaskedDataTest {
     if (!areLetters) {
       return "t";
     }
-    visitor.call("POST create-topic?topic=dlq&partitions=2", "retention.ms=-1");
+    visitor.call("POST create-topic?settings=yes&topic=dlq&partitions=2", "retention.ms=-1");
     visitor.call(
         "POST send?topic=dlq",
         "{'key':'4111','value':1,'partition':0,'time':'2026-01-01','headers':[['__dlq.errors.topic','t']]}");
