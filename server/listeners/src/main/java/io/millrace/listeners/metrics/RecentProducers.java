@@ -15,7 +15,7 @@ public final class RecentProducers {
   /// time.
   private static final long RECENT_MS = 60_000;
 
-  /// Who has produced.
+  /// The user, client ID and address of a producer.
   public record Sender(String user, String clientId, String host) {
     public static Sender of(RequestContext context) {
       return new Sender(

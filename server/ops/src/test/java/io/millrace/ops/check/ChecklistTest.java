@@ -106,7 +106,7 @@ final class ChecklistTest {
         .containsExactly(Check.ALERTS, Check.RESTORE_REHEARSAL);
   }
 
-  /// Without a controller, nobody fences it.
+  /// A silent broker is not fenced while there is no controller.
   @Test
   void aSilentBrokerDoesNotCountAsServing() {
     directories = new Seen.Unknown<>("no response in time");
