@@ -19,6 +19,7 @@
   <modules>
     <module>lib/bom</module>
     <module>build/rules</module>
+    <module>build/runner</module>
     <module>build/generator</module>
     <module>lib/host</module>
     <module>lab/simulator</module>
@@ -102,6 +103,7 @@
     <lz4-java.version>1.13.0</lz4-java.version>
     <snappy-java.version>1.1.10.12</snappy-java.version>
     <junit.version>6.1.3</junit.version>
+    <junit.platform.version>${junit.version}</junit.platform.version>
     <assertj.version>3.27.7</assertj.version>
 
     <surefire.version>3.6.0</surefire.version>
@@ -112,7 +114,6 @@
     <toolchain.jdk.mode>IfMatch</toolchain.jdk.mode>
     <!-- Without a toolchain, plugins would take the first java on the PATH. -->
     <java.executable>${java.home}/bin/java</java.executable>
-    <javac.executable>${java.home}/bin/javac</javac.executable>
     <javadoc.executable>${java.home}/bin/javadoc</javadoc.executable>
     <!-- Skips the API reference, which module test builds. -->
     <apidocs.skip>false</apidocs.skip>
@@ -120,21 +121,17 @@
     <aot.skip>false</aot.skip>
     <!-- Skips packing the archive and the Debian package. -->
     <archive.skip>${aot.skip}</archive.skip>
-    <!-- Skips the format and the rules, for the parts of the tests that follow a full build. -->
-    <checks.skip>false</checks.skip>
-    <!-- Module build checks the format, beside other modules. `mvn -N validate -Dformat=apply` rewrites the
-         sources instead. -->
-    <format>check</format>
-    <format.phase>none</format.phase>
     <!-- Extra flags for the JVM that runs the tests; a module may set its own. -->
     <test.jvm.flags>-Xmx1g</test.jvm.flags>
     <!-- The processes of tests live for seconds: the optimizing compiler takes more than it gives, and so
          does a collector with tasks of its own. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- The tags of the parts that build/test runs on request. -->
-    <tests.left.out>interop,integrations,deploy,chaos,long,seeds</tests.left.out>
+    <tests.left.out>interop,integrations,deploy,chaos,manual,long,seeds</tests.left.out>
     <!-- How many times as many random cases as usual. -->
     <tests.rounds>1</tests.rounds>
+    <!-- build/test begins with the modules that have the most test code, times this weight. -->
+    <tests.weight>1</tests.weight>
   </properties>
 
   <dependencyManagement>
@@ -513,6 +510,13 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- build/runner starts the tests with it. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <version>${junit.platform.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
@@ -577,30 +581,8 @@
         <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
-          <compilerArgs>
-            <!-- processing, classfile and path speak of jars and folders, not of this code. -->
-            <arg>-Xlint:all,-processing,-classfile,-path</arg>
-            <arg>-Werror</arg>
-            <!-- A link in a comment to a class or member that does not exist is an error. -->
-            <arg>-Xdoclint:reference/private</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:UnusedVariable:ERROR</arg>
-          </compilerArgs>
+          <!-- Warnings, Error Prone and NullAway cost several times the compilation: see `build/test checks`. -->
+          <proc>none</proc>
         </configuration>
       </plugin>
       <plugin>
@@ -623,104 +605,6 @@
           <excludedGroups>${tests.left.out}</excludedGroups>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>formatter</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>com.google.googlejavaformat</groupId>
-                  <artifactId>google-java-format</artifactId>
-                  <version>${google-java-format.version}</version>
-                  <classifier>all-deps</classifier>
-                  <destFileName>google-java-format.jar</destFileName>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>rules-program</id>
-            <inherited>false</inherited>
-            <phase>validate</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${javac.executable}</executable>
-              <arguments>
-                <argument>-proc:none</argument>
-                <argument>-sourcepath</argument>
-                <argument>${project.basedir}/build/rules</argument>
-                <argument>-d</argument>
-                <argument>${project.build.directory}/rules</argument>
-                <argument>${project.basedir}/build/rules/Rules.java</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <id>format</id>
-            <phase>${format.phase}</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${checks.skip}</skip>
-              <executable>${java.executable}</executable>
-              <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-                <argument>-cp</argument>
-                <argument>target/google-java-format.jar</argument>
-                <argument>build/rules/Format.java</argument>
-                <argument>${format}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <id>rules</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${checks.skip}</skip>
-              <executable>${java.executable}</executable>
-              <classpathScope>compile</classpathScope>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-XX:+UseSerialGC</argument>
-                <argument>-cp</argument>
-                <argument>${maven.multiModuleProjectDirectory}/target/rules</argument>
-                <argument>Rules</argument>
-                <argument>${project.build.directory}</argument>
-                <classpath/>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -734,7 +618,6 @@
       </activation>
       <properties>
         <java.executable>java</java.executable>
-        <javac.executable>javac</javac.executable>
         <javadoc.executable>javadoc</javadoc.executable>
       </properties>
       <build>
@@ -747,16 +630,6 @@
               <compilerArgs combine.children="append">
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
             </configuration>
           </plugin>
@@ -764,19 +637,102 @@
       </build>
     </profile>
     <profile>
+      <!-- `mvn -N validate -Dformat=apply` formats the sources. It needs no build. -->
       <id>format</id>
       <activation>
         <property>
           <name>format</name>
         </property>
       </activation>
-      <properties>
-        <format.phase>validate</format.phase>
-      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>formatter</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>com.google.googlejavaformat</groupId>
+                      <artifactId>google-java-format</artifactId>
+                      <version>${google-java-format.version}</version>
+                      <classifier>all-deps</classifier>
+                      <destFileName>google-java-format.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.executable}</executable>
+                  <arguments>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-XX:+UseSerialGC</argument>
+                    <argument>@build/rules/javac-internals.args</argument>
+                    <argument>-cp</argument>
+                    <argument>target/google-java-format.jar</argument>
+                    <argument>build/rules/Format.java</argument>
+                    <argument>${format}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
-      <!-- `mvn -Dquick package` is what bin/millrace runs on first use: it compiles what users need, inside
-           Maven's JVM if that is new enough, and checks nothing. `build/test quick` adds the tests. -->
+      <!-- build/test compiles with this profile, and then lets build/runner run the tests. -->
+      <id>runner</id>
+      <properties>
+        <skipTests>true</skipTests>
+        <apidocs.skip>true</apidocs.skip>
+        <archive.skip>true</archive.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-class-path</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test.classpath</outputFile>
+                  <excludeTypes>pom</excludeTypes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- `mvn -Dquick package` is what bin/millrace runs on first use: it compiles only main code. -->
       <id>quick</id>
       <activation>
         <property>
@@ -788,79 +744,6 @@
         <aot.skip>true</aot.skip>
         <apidocs.skip>true</apidocs.skip>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-compile</id>
-                <phase>none</phase>
-              </execution>
-              <!-- An execution of its own, so that the next full build does not take these classes for checked. -->
-              <execution>
-                <id>quick-compile</id>
-                <phase>compile</phase>
-                <goals>
-                  <goal>compile</goal>
-                </goals>
-                <configuration>
-                  <fork>false</fork>
-                  <annotationProcessorPaths combine.self="override"/>
-                  <compilerArgs combine.self="override">
-                    <arg>-proc:none</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>default-testCompile</id>
-                <phase>none</phase>
-              </execution>
-              <execution>
-                <id>quick-testCompile</id>
-                <phase>test-compile</phase>
-                <goals>
-                  <goal>testCompile</goal>
-                </goals>
-                <configuration>
-                  <fork>false</fork>
-                  <annotationProcessorPaths combine.self="override"/>
-                  <compilerArgs combine.self="override">
-                    <arg>-proc:none</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <inherited>false</inherited>
-            <executions>
-              <execution>
-                <id>formatter</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>rules-program</id>
-                <inherited>false</inherited>
-                <phase>none</phase>
-              </execution>
-              <execution>
-                <id>rules</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

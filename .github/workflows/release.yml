@@ -31,7 +31,7 @@ jobs:
       - uses: ./.github/actions/tools
       - name: Pack the archive and the Debian package
         run: |
-          mvn --batch-mode --no-transfer-progress -DskipTests -Dchecks.skip -pl build/archive -am package
+          mvn --batch-mode --no-transfer-progress -DskipTests -pl build/archive -am package
           mkdir release
           cp cli/target/millrace-*.tar.gz "release/millrace-${GITHUB_REF_NAME#v}-linux-$ARCH.tar.gz"
           cp cli/target/*.deb release/

@@ -62,6 +62,7 @@ enum Doors {
       List.of(
           "io.millrace.host.jdk.",
           "io.millrace.generator.",
+          "io.millrace.runner.",
           "io.millrace.cli.",
           "io.millrace.console.",
           "io.millrace.formats.",

@@ -9,16 +9,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Checks or applies the format of every Java source and Markdown file of the project. Run by the
-/// root POM on JDK 25, because google-java-format parses with the compiler it runs on and Maven
-/// itself may run on an older JDK.
+/// Checks or applies the format of every Java source and Markdown file of the project. Needs JDK
+/// 25, because google-java-format parses with the compiler that it runs on.
 ///
 /// Usage: `Format check` (exit code 1 and a list of files if something differs) or `Format apply`.
+/// Further arguments limit it to these folders.
 public final class Format {
   public static void main(String[] args) throws Exception {
     boolean apply = args[0].equals("apply");
     List<Path> differing =
-        sources(Path.of("")).parallelStream().filter(file -> differs(file, apply)).toList();
+        sources(Path.of("")).parallelStream()
+            .filter(file -> args.length == 1 || Stream.of(args).skip(1).anyMatch(file::startsWith))
+            .filter(file -> differs(file, apply))
+            .toList();
     differing.forEach(
         file -> System.err.println((apply ? "formatted " : "not formatted: ") + file));
     if (!apply && !differing.isEmpty()) {
@@ -48,12 +51,8 @@ public final class Format {
   }
 
   private static List<Path> sources(Path root) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) {
-      return files
-          .filter(path -> path.toString().matches("(build|.*/src)/.*\\.java|.*\\.md"))
-          .filter(path -> !path.toString().contains("target/"))
-          .sorted()
-          .toList();
-    }
+    return SourceFiles.in(root).stream()
+        .filter(path -> path.toString().matches("(build|.*/src)/.*\\.java|.*\\.md"))
+        .toList();
   }
 }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// Checks the rules of CONTRIBUTING.md that can be verified from a module's class files. Generated
 /// code is exempt from all but the package order.
 ///
-/// Usage: `Rules TARGET CLASSPATH`: the module's build folder, and its compile class path. Prints
+/// Usage: `Rules [TARGET CLASSPATH]...`: the build folder and the class path of each module. Prints
 /// any violations, and exits with code 1 if there are some.
 public final class Rules {
   private static final int MAX_IN_A_CYCLE = 5;
@@ -49,7 +49,10 @@ public final class Rules {
   }
 
   public static void main(String[] args) throws IOException {
-    List<String> violations = check(Path.of(args[0]), args[1]);
+    List<String> violations = new ArrayList<>();
+    for (int i = 0; i < args.length; i += 2) {
+      violations.addAll(check(Path.of(args[i]), args[i + 1]));
+    }
     violations.forEach(System.err::println);
     if (!violations.isEmpty()) {
       System.exit(1);

@@ -9,10 +9,11 @@
   </parent>
   <artifactId>millrace-build</artifactId>
   <name>Millrace build</name>
-  <description>Tests of the programs with which the build checks all sources and classes</description>
+  <description>The programs with which the build checks all sources and classes</description>
 
   <properties>
-    <format.phase>validate</format.phase>
+    <!-- Error Prone refuses classes without a package. The compiler checks these below. -->
+    <lint.skip>true</lint.skip>
   </properties>
 
   <dependencies>
@@ -26,14 +27,13 @@
   <build>
     <!-- The build runs them from their sources, so they are in no package. -->
     <sourceDirectory>${project.basedir}</sourceDirectory>
-    <testSourceDirectory>${project.basedir}/test</testSourceDirectory>
+    <testSourceDirectory>test</testSourceDirectory>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <annotationProcessorPaths combine.self="override"/>
-          <compilerArgs combine.self="override">
+          <compilerArgs>
             <arg>-Xlint:all</arg>
             <arg>-Werror</arg>
           </compilerArgs>
@@ -42,30 +42,6 @@
           </includes>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>rules</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
-      <properties>
-        <format.phase>none</format.phase>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -16,6 +16,7 @@
     <test.jvm.flags>-Xmx2g --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</test.jvm.flags>
     <!-- Simulated clusters compute for minutes in one JVM, so the optimizing compiler pays. -->
     <test.compiler>-XX:+TieredCompilation</test.compiler>
+    <tests.weight>10</tests.weight>
   </properties>
 
   <dependencies>

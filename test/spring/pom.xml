@@ -13,6 +13,7 @@
 
   <properties>
     <junit.version>5.10.0</junit.version>
+    <junit.platform.version>1.10.0</junit.platform.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- The client that this version of Spring Boot comes with. -->
     <kafka.version>3.9.2</kafka.version>
@@ -70,16 +71,6 @@
         <configuration>
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>rules</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,13 +94,9 @@ final class DocsTest {
   }
 
   private static List<Path> files(Path root, String name) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) {
-      return files
-          .filter(file -> file.getFileName().toString().matches(name))
-          .filter(file -> !file.toString().contains("/target/"))
-          .sorted()
-          .toList();
-    }
+    return SourceFiles.in(root).stream()
+        .filter(file -> file.getFileName().toString().matches(name))
+        .toList();
   }
 
   private void read(String source) {

@@ -1,11 +1,8 @@
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +21,7 @@ final class LayoutTest {
   private static final Set<String> USERS_OF_FEATURES = Set.of("server/main", "cli");
 
   private static final Set<String> TAGS =
-      Set.of("slow", "interop", "integrations", "deploy", "chaos", "long", "seeds");
+      Set.of("slow", "interop", "integrations", "deploy", "chaos", "manual", "long", "seeds");
 
   private static final Pattern SOURCE =
       Pattern.compile("(.*)/src/(main|test)/java/(.*)/(\\w+)\\.java");
@@ -136,33 +133,18 @@ final class LayoutTest {
 
   private static List<Source> read(Path root) throws IOException {
     List<Source> sources = new ArrayList<>();
-    Files.walkFileTree(
-        root,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-            // Other modules write there while this test runs.
-            return directory.endsWith("target") || directory.endsWith(".git")
-                ? FileVisitResult.SKIP_SUBTREE
-                : FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Matcher name = SOURCE.matcher(root.relativize(file).toString());
-            if (name.matches()) {
-              sources.add(
-                  new Source(
-                      name.group(1),
-                      name.group(2).equals("test"),
-                      name.group(3).replace('/', '.'),
-                      name.group(4),
-                      Files.readString(file)));
-            }
-            return FileVisitResult.CONTINUE;
-          }
-        });
+    for (Path file : SourceFiles.in(root)) {
+      Matcher name = SOURCE.matcher(root.relativize(file).toString());
+      if (name.matches()) {
+        sources.add(
+            new Source(
+                name.group(1),
+                name.group(2).equals("test"),
+                name.group(3).replace('/', '.'),
+                name.group(4),
+                Files.readString(file)));
+      }
+    }
     return sources;
   }
 }

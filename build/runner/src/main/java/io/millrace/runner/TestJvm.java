@@ -1,0 +1,136 @@
+package io.millrace.runner;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.reporting.ReportEntry;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+/// Runs test classes with the JUnit of their module, which may be as old as 5.10.
+public final class TestJvm implements TestExecutionListener {
+  private final PrintStream events;
+
+  /// Some tests replace `System.out` for a while.
+  private final PrintStream log = System.out;
+
+  private final Map<String, Long> starts = new ConcurrentHashMap<>();
+
+  private TestJvm(PrintStream events) {
+    this.events = events;
+  }
+
+  /// The arguments are the file for the [TestEvent]s, a tag expression, [TestPattern]s, and the
+  /// classes.
+  public static void main(String[] arguments) {
+    int exitCode = 1;
+    try (PrintStream events = new PrintStream(arguments[0], StandardCharsets.UTF_8)) {
+      var request =
+          LauncherDiscoveryRequestBuilder.request()
+              .selectors(Stream.of(arguments).skip(3).map(DiscoverySelectors::selectClass).toList())
+              .filters(
+                  TagFilter.includeTags(arguments[1]),
+                  methodFilter(TestPattern.parse(arguments[2])))
+              .build();
+      TestJvm listener = new TestJvm(events);
+      LauncherFactory.create().execute(request, listener);
+      listener.write(TestEvent.Kind.END, 0, "");
+      exitCode = events.checkError() ? 1 : 0;
+    } catch (IOException | RuntimeException | Error e) {
+      System.err.println(stackTrace(e));
+    } finally {
+      // Tests may have left threads behind.
+      System.exit(exitCode);
+    }
+  }
+
+  private static PostDiscoveryFilter methodFilter(List<TestPattern> patterns) {
+    return test ->
+        FilterResult.includedIf(
+            !(test.getSource().orElse(null) instanceof MethodSource method)
+                || patterns.stream()
+                    .anyMatch(each -> each.matches(method.getClassName(), method.getMethodName())));
+  }
+
+  @Override
+  public void executionStarted(TestIdentifier test) {
+    starts.put(test.getUniqueId(), System.nanoTime());
+    if (test.isTest()) {
+      log.println("--- " + name(test));
+    }
+  }
+
+  @Override
+  public void executionSkipped(TestIdentifier test, String reason) {
+    write(TestEvent.Kind.SKIPPED, 0, name(test) + ": " + reason);
+  }
+
+  @Override
+  public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+    long now = System.nanoTime();
+    long millis = (now - starts.getOrDefault(test.getUniqueId(), now)) / 1_000_000;
+    switch (result.getStatus()) {
+      case SUCCESSFUL -> {
+        if (test.isTest()) {
+          write(TestEvent.Kind.PASSED, millis, name(test));
+        } else if (test.getSource().orElse(null) instanceof ClassSource) {
+          write(TestEvent.Kind.CLASS, millis, name(test));
+        }
+      }
+      case ABORTED ->
+          executionSkipped(test, result.getThrowable().map(Throwable::getMessage).orElse(""));
+      case FAILED -> {
+        String text = name(test) + "\n" + result.getThrowable().map(TestJvm::stackTrace).orElse("");
+        write(TestEvent.Kind.FAILED, millis, text);
+        log.println("--- FAILED " + text);
+      }
+    }
+  }
+
+  @Override
+  public void reportingEntryPublished(TestIdentifier test, ReportEntry entry) {
+    entry
+        .getKeyValuePairs()
+        .forEach((key, value) -> write(TestEvent.Kind.REPORT, 0, key + ": " + value));
+  }
+
+  private void write(TestEvent.Kind kind, long millis, String text) {
+    events.print(new TestEvent(kind, millis, text).toLine());
+    events.flush();
+  }
+
+  private static String name(TestIdentifier test) {
+    String shown = test.getDisplayName();
+    if (test.getSource().orElse(null) instanceof MethodSource method) {
+      String name = method.getClassName().replaceFirst(".*\\.", "") + "#" + method.getMethodName();
+      return shown.startsWith(method.getMethodName() + "(") ? name : name + " " + shown;
+    }
+    return shown;
+  }
+
+  private static String stackTrace(Throwable failure) {
+    StringWriter text = new StringWriter();
+    try {
+      failure.printStackTrace(new PrintWriter(text));
+    } catch (RuntimeException | StackOverflowError e) {
+      // JUnit only logs what a listener throws, so the failure would not count.
+      text.append(failure.getClass().getName()).append(" cannot be printed: ").append(e.toString());
+    }
+    return text.toString();
+  }
+}
