@@ -35,7 +35,7 @@ public final class RestoredSegments {
   private final Path directory;
 
   /// Batches that are consecutive both in a file and by offset.
-  private record Run(Disk.File file, int from, int to, OffsetRange offsets) {}
+  private record Run(Disk.File file, int from, int to, OffsetRange offsets, int lastEpoch) {}
 
   private RestoredSegments(Disk disk, Path directory) {
     this.disk = disk;
@@ -62,9 +62,12 @@ public final class RestoredSegments {
         Disk.File other = disk.openReadOnly(restored)) {
       List<Run> runs =
           own == null ? new ArrayList<>() : runs(own, base, new TreeMap<>(), Long.MAX_VALUE);
+      long end = endOf(base, runs);
+      if (own != null && replacesEmptyEnd(other, own, base, end)) {
+        runs = runs(own, base, new TreeMap<>(), end - 1);
+      }
       TreeMap<Long, Run> known = new TreeMap<>();
       runs.forEach(run -> known.put(run.offsets().from(), run));
-      long end = endOf(base, runs);
       List<Run> taken = runs(other, base, known, end);
       if (taken.isEmpty()) {
         LOG.warn("{} has nothing that the log lacks, and is ignored", restored);
@@ -79,6 +82,19 @@ public final class RestoredSegments {
     }
     disk.delete(restored);
     disk.forceDirectory(directory);
+  }
+
+  /// A repair leaves an empty batch in place of a lost one at the end of the log. Returns whether
+  /// `other` has that batch. Skipped offsets have an empty batch too, but of a later leader epoch.
+  private static boolean replacesEmptyEnd(Disk.File other, Disk.File own, long base, long end)
+      throws IOException {
+    List<Run> runs = runs(other, base, new TreeMap<>(), end);
+    if (runs.isEmpty() || runs.getLast().offsets().to() != end || own.size() < BatchHeader.SIZE) {
+      return false;
+    }
+    ByteBuffer last = ByteBuffer.allocate(BatchHeader.SIZE);
+    own.read(last, own.size() - BatchHeader.SIZE);
+    return last.flip().equals(BatchHeader.empty(end - 1, end - 1, runs.getLast().lastEpoch()));
   }
 
   /// The offset up to which the segment may have batches: that of the next segment, or the end of
@@ -110,7 +126,12 @@ public final class RestoredSegments {
                 if (next <= end && (before == null || before.getValue().offsets().to() <= first)) {
                   add(
                       runs,
-                      new Run(file, position, position + bytes, new OffsetRange(first, next)));
+                      new Run(
+                          file,
+                          position,
+                          position + bytes,
+                          new OffsetRange(first, next),
+                          BatchHeader.leaderEpoch(window, at)));
                 }
                 return true;
               });
@@ -127,7 +148,8 @@ public final class RestoredSegments {
               next.file(),
               last.from(),
               next.to(),
-              new OffsetRange(last.offsets().from(), next.offsets().to())));
+              new OffsetRange(last.offsets().from(), next.offsets().to()),
+              next.lastEpoch()));
     } else {
       runs.add(next);
     }

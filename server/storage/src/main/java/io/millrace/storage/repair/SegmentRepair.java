@@ -13,6 +13,8 @@ import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.SegmentSwap;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentSalvage;
@@ -45,6 +47,7 @@ final class SegmentRepair {
   private final OtherReplicas others;
   private final List<OffsetRange> copied = new ArrayList<>();
   private final List<OffsetRange> lost = new ArrayList<>();
+  private final List<AbortedTransaction> aborted = new ArrayList<>();
 
   SegmentRepair(PartitionLog log, OtherReplicas others) {
     this.log = log;
@@ -119,10 +122,11 @@ final class SegmentRepair {
     boolean isDone = false;
     try {
       target.drop();
+      readAborted(damaged);
       if (!fill(target, damaged, endOffset)) {
         return false;
       }
-      addAborted(target, damaged);
+      aborted.forEach(target::add);
       isDone = run(swap, damaged, target.finish().orElseThrow());
       return isDone;
     } finally {
@@ -167,12 +171,15 @@ final class SegmentRepair {
   }
 
   /// The other replicas may have compacted the last batch away. Then an empty one keeps its last
-  /// offset, as after a compaction here: a gap before the next segment looks like a loss.
+  /// offset, as after a compaction here: a gap before the next segment looks like a loss. A real
+  /// loss keeps its gap, except at the end of the log: without a batch there, no consumer, follower
+  /// or mirror would reach the end offset.
   private void keepEnd(CompactedSegment target, Segment damaged, long endOffset)
       throws IOException {
     long last = endOffset - 1;
     boolean isLost = !lost.isEmpty() && lost.getLast().to() == endOffset;
-    if (!isLost && target.nextOffset() <= last && damaged.canHold(last)) {
+    boolean isAtEnd = endOffset >= log.view().committedOffset();
+    if ((!isLost || isAtEnd) && target.nextOffset() <= last && damaged.canHold(last)) {
       target.replace(BatchHeader.empty(last, last, log.epochAt(last)));
     }
   }
@@ -224,6 +231,7 @@ final class SegmentRepair {
         case OtherReplicas.Answer.None _ -> next = missing.to();
         case OtherReplicas.Answer.Nobody _ -> {
           lost.add(rest);
+          rewriteAbortMarkers(target, rest);
           next = missing.to();
         }
         case OtherReplicas.Answer.Unknown _ -> {
@@ -232,6 +240,36 @@ final class SegmentRepair {
       }
     }
     return true;
+  }
+
+  /// A consumer skips the records of an aborted producer until it reads the marker. Without that
+  /// marker, it would skip the producer's later commits too.
+  private void rewriteAbortMarkers(CompactedSegment target, OffsetRange range) throws IOException {
+    for (AbortedTransaction each : aborted) {
+      long offset = each.lastOffset();
+      if (offset >= Math.max(range.from(), target.nextOffset()) && offset < range.to()) {
+        // The index lacks the epochs and the time. The present epochs fence no less than the old
+        // ones.
+        EndMarker marker =
+            log.activeProducers().stream()
+                .filter(producer -> producer.producerId() == each.producerId())
+                .map(
+                    producer ->
+                        new EndMarker(
+                            producer.producerId(),
+                            producer.epoch(),
+                            producer.coordinatorEpoch(),
+                            false))
+                .findAny()
+                .orElseGet(() -> new EndMarker(each.producerId(), (short) 0, 0, false));
+        for (BatchCursor batch = RecordBatches.over(marker.toBatch(RecordBatches.NO_TIMESTAMP));
+            batch.next(); ) {
+          batch.setBaseOffset(offset);
+          batch.setPartitionLeaderEpoch(log.epochAt(offset));
+          target.replace(batch.slice());
+        }
+      }
+    }
   }
 
   /// Copies batches that are missing. Returns the offset after them.
@@ -253,11 +291,11 @@ final class SegmentRepair {
   }
 
   /// The transaction index is a separate file, and may be intact.
-  private void addAborted(CompactedSegment target, Segment damaged) throws IOException {
+  private void readAborted(Segment damaged) {
     try {
       TransactionIndex index = damaged.transactionIndex();
       for (int i = 0; i < index.file().count(); i++) {
-        target.add(index.entryAt(i));
+        aborted.add(index.entryAt(i));
       }
     } catch (IOException e) {
       LOG.warn("{}: {}; some aborted transactions are unknown", path, e.getMessage());

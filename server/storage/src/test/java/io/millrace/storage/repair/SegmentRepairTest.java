@@ -11,16 +11,20 @@ import io.millrace.storage.ConfigBuilder;
 import io.millrace.storage.Fixture;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.recovery.RecoveryCase;
+import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -177,6 +181,52 @@ final class SegmentRepairTest {
                     List.of(
                         Fixture.file(
                             temporary.resolve("data"), 3, LogNames.LOG + LogNames.QUARANTINED)))));
+  }
+
+  /// Readers advance by batches, so they would wait before the lost offset until the next append.
+  @Test
+  void aLostLastBatchLeavesAnEmptyOneUntilItIsRestored() throws Exception {
+    Path data = temporary.resolve("data");
+    byte[] intact = Files.readAllBytes(Fixture.logFile(data, 12));
+    damage(host.disk(), data, 12, Damage.BYTE_CHANGED);
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(13)).isTrue();
+    reopen();
+    assertThat(Fixture.readAll(log, 13, 1 << 20))
+        .extracting(Fixture.Stored::bytes)
+        .containsExactly(BatchHeader.empty(13, 13, log.epochAt(13)));
+    assertThat(LossReport.of(log).orElseThrow().missing()).containsExactly(new OffsetRange(13, 14));
+
+    Files.write(Fixture.file(data, 12, LogNames.LOG + LogNames.RESTORED), intact);
+    reopen();
+    assertThat(Fixture.logFile(data, 12)).hasBinaryContent(intact);
+    assertThat(LossReport.of(log).orElseThrow().missing()).isEmpty();
+    assertHoldsForGood();
+  }
+
+  @Test
+  void aLostAbortMarkerIsWrittenAgainFromTheIndex() throws Exception {
+
+    Fixture.appendInTransaction(log, 7, 2, 0, 1);
+    long offset = Fixture.end(log, 7, 2, false).lastOffset();
+    long base = log.view().segments().active().baseOffset();
+    int markerEnd = log.view().segments().active().sizeInBytes();
+    Fixture.appendInTransaction(log, 7, 2, 1, 1);
+    Fixture.end(log, 7, 2, true);
+    reopen();
+    try (Disk.File file =
+        host.disk()
+            .open(Fixture.logFile(temporary.resolve("data"), base), Disk.OpenMode.EXISTING)) {
+      file.write(ByteBuffer.wrap(new byte[] {99}), markerEnd - 2);
+    }
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(offset)).isTrue();
+    reopen();
+    assertHolds(log);
+    ByteBuffer marker = Fixture.readAll(log, offset, 1 << 20).getFirst().bytes();
+    assertThat(EndMarker.read(marker, marker.position()))
+        .isEqualTo(new EndMarker(7, (short) 2, 0, false));
+    assertThat(log.localAbortedTransactions(0, log.logEndOffset()))
+        .extracting(AbortedTransaction::lastOffset)
+        .containsExactly(offset);
   }
 
   /// The other replica may still have old values, which would reappear when their tombstones are
