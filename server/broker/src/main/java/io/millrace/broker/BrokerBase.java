@@ -3,7 +3,9 @@ package io.millrace.broker;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.cluster.Node;
 import io.millrace.cluster.membership.BrokerLifecycle;
+import io.millrace.cluster.metadata.RegisteredImages;
 import io.millrace.cluster.peer.BrokerPeers;
+import io.millrace.metadata.ImageListener;
 import io.millrace.replication.Partitions;
 import java.io.IOException;
 
@@ -26,5 +28,12 @@ record BrokerBase(
 
   PartitionLocator locator() {
     return new PartitionLocator(partitions, controller.metadata());
+  }
+
+  /// See [RegisteredImages]. Without another node, the metadata is never out of date.
+  ImageListener onceCurrent(ImageListener listener) {
+    return node.isAlone()
+        ? listener
+        : new RegisteredImages(node.id(), self.incarnation(), listener);
   }
 }

@@ -14,6 +14,7 @@ import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.listeners.access.Authorizer;
 import io.millrace.listeners.metrics.Observer;
+import io.millrace.metadata.ImageListener;
 import io.millrace.replication.Partitions;
 import java.io.IOException;
 import java.time.Instant;
@@ -58,6 +59,12 @@ public final class BrokerServices {
 
   public ClusterMetadata metadata() {
     return base.controller().metadata();
+  }
+
+  /// Wraps a listener so that it does not see the outdated images which a node replays at its
+  /// start. A part that acts outside the cluster needs this, since no controller fences it there.
+  public ImageListener onceCurrent(ImageListener listener) {
+    return base.onceCurrent(listener);
   }
 
   /// Has all parts see the current metadata again, soon. It is for a part that could not apply them

@@ -20,7 +20,6 @@ import io.millrace.cluster.Node;
 import io.millrace.cluster.Part;
 import io.millrace.cluster.membership.BrokerLifecycle;
 import io.millrace.cluster.metadata.ClusterMetadata;
-import io.millrace.cluster.metadata.RegisteredImages;
 import io.millrace.cluster.peer.BrokerPeers;
 import io.millrace.cluster.producer.ClusterProducer;
 import io.millrace.cluster.topics.TopicRequests;
@@ -93,8 +92,7 @@ final class ReplicasPart implements Part {
             new LocalPartitions.Storage(node.directories(), assignments, moves, hooks.replicas()),
             node.settings());
     unopened = new UnopenedReview(host, local, controller.runtime()::announceAgain);
-    // Without another node, the metadata is never out of date.
-    placement = node.isAlone() ? local : new RegisteredImages(node.id(), self.incarnation(), local);
+    placement = base.onceCurrent(local);
     checks =
         new DataChecks(
             node.directories(),

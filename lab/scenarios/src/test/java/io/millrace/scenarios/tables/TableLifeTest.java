@@ -2,6 +2,7 @@ package io.millrace.scenarios.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.metadata.record.TableRecord;
@@ -86,6 +87,30 @@ final class TableLifeTest {
     original.forEach(east.store::remove);
     assertThat(west.rows("a")).containsExactly("0@0=x", "0@1=y", "0@1000000002=z");
     assertThat(west.status("a")).matches(table -> table.missedOffsets() + table.lostOffsets() == 0);
+  }
+
+  /// The tickets that a node replays at its start prove nothing about the store as it is now.
+  @Test
+  void oldDisksThatDropATableLeaveTheFilesOfTheLaterHistory() {
+    TableSite west = new TableSite(simulation, "west", 3);
+    west.create("a", 1);
+    west.site.write("a", "x");
+    west.awaitRows("a", 1);
+    west.pass(5);
+    SimulatedCluster cluster = west.site.cluster;
+    SimulatedCluster.Copy disks = cluster.copy();
+    west.site.write("a", "y");
+    west.awaitRows("a", 2);
+    west.pass(5);
+
+    cluster.putBack(disks);
+    List<String> files = west.files();
+    west.store.setLatency(Duration.ofSeconds(1));
+    cluster.nodes().forEach(SimulatedCluster.Node::restart);
+    west.site.await("the nodes serve", cluster::isWhole);
+    west.site.run(client -> client.admin().topics().purge("a"));
+    west.site.await("it is forgotten", () -> cluster.image().tables().byId().isEmpty());
+    assertThat(west.files()).containsAll(files);
   }
 
   /// Meanwhile the original has merged the rows of both times, and swept its earlier versions.

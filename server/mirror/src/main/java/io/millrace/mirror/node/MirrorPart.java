@@ -6,6 +6,7 @@ import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.route.Route;
 import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.ImageListener;
 import io.millrace.mirror.clients.Forwarder;
 import io.millrace.mirror.clients.GroupAdmission;
 import io.millrace.mirror.clients.GroupGate;
@@ -21,6 +22,7 @@ final class MirrorPart implements Part {
   private final Copies copies;
   private final Workers workers;
   private final GroupAdmission admission;
+  private final ImageListener images;
   private final List<Route<?>> routes;
 
   MirrorPart(BrokerServices broker) {
@@ -30,6 +32,7 @@ final class MirrorPart implements Part {
     admission = new GroupAdmission(services);
     routes = new MirrorRoutes(services, copies, workers).all();
     Takeover takeover = new Takeover(broker.metadata());
+    images = broker.onceCurrent(delta -> workers.follow(delta.after()));
     broker.hooks().replicas().add(takeover);
     broker.hooks().leadership().addAll(List.of(takeover, copies));
     broker.hooks().interceptors().add(this::intercept);
@@ -57,7 +60,7 @@ final class MirrorPart implements Part {
 
   @Override
   public void onImage(ImageDelta delta) {
-    workers.follow(delta.after());
+    images.onImage(delta);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.millrace.cluster.Part;
 import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.listeners.route.Route;
 import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.ImageListener;
 import io.millrace.tables.work.TableServices;
 import io.millrace.tables.work.Workers;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.List;
 final class TablesPart implements Part {
   private final TableServices services;
   private final Workers workers;
+  private final ImageListener images;
   private final Status status;
   private final List<Route<?>> routes;
 
@@ -21,6 +23,7 @@ final class TablesPart implements Part {
   TablesPart(BrokerServices broker, String path) {
     services = TableServices.of(broker);
     workers = new Workers(services);
+    images = broker.onceCurrent(workers::follow);
     status = new Status(services, workers);
     routes =
         List.of(
@@ -44,7 +47,7 @@ final class TablesPart implements Part {
 
   @Override
   public void onImage(ImageDelta delta) {
-    workers.follow(delta);
+    images.onImage(delta);
   }
 
   @Override

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 /// One turn of a broker's work for a table. Every leader adds rows. One broker, the *keeper*, does
 /// the rest. Two keepers at a time would only waste work.
 ///
-/// @param firstTicket the archive's ticket when this broker started
-record Turn(TableServices services, long firstTicket) {
+/// @param provingTicket the first ticket of the archive whose whole round is after this broker's
+///   start
+record Turn(TableServices services, long provingTicket) {
   private static final Logger LOG = LoggerFactory.getLogger(Turn.class);
 
   private static final OptionalLibrary<TableFormat> FORMAT =
@@ -39,9 +40,7 @@ record Turn(TableServices services, long firstTicket) {
     var _ = services.warehouse().address();
     // Disks that were put back, or copied, have the same tables. A whole round of the archive's
     // tickets shows whether their files are still this cluster's.
-    if (archive.isRestoring()
-        || archive.id().isZero()
-        || (archive.sequence() < firstTicket + 2 && firstTicket > 0)) {
+    if (archive.isRestoring() || archive.id().isZero() || archive.sequence() < provingTicket) {
       throw new NotYet(
           archive.isRestoring()
               ? "a restore has not ended"

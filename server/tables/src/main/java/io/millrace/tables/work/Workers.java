@@ -46,7 +46,7 @@ public final class Workers {
   /// By topic id, or by table id for a dropped table.
   private final Map<Uuid, Job> jobs = new ConcurrentSkipListMap<>();
 
-  private long firstTicket = -1;
+  private long provingTicket = -1;
   private volatile boolean isClosed;
 
   private final class Job {
@@ -98,11 +98,14 @@ public final class Workers {
     return topics;
   }
 
+  /// The first image must have all that was committed before this broker started.
   @SuppressWarnings("ReferenceEquality") // unchanged parts of an image are the same objects
   public void follow(ImageDelta delta) {
     ClusterImage image = delta.after();
-    if (firstTicket < 0) {
-      firstTicket = image.archive().state().sequence();
+    if (provingTicket < 0) {
+      long ticket = image.archive().state().sequence();
+      // Only a new cluster can have no files of another history.
+      provingTicket = ticket == 0 && image.tables().byId().isEmpty() ? 0 : ticket + 2;
     }
     if (delta.changedConfigs().isEmpty() && delta.before().tables() == image.tables()) {
       return;
@@ -126,7 +129,7 @@ public final class Workers {
           });
       changed.signal();
       while (!isClosed && tasks.size() < Math.min(jobs.size(), TableServices.WORKERS)) {
-        Turn turn = new Turn(services, firstTicket);
+        Turn turn = new Turn(services, provingTicket);
         // Conversion would hold a carrier thread that connections need.
         tasks.add(services.host().tasks().startDedicated("tables", () -> work(turn)));
       }
