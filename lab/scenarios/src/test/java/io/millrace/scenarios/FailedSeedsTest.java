@@ -2,6 +2,7 @@ package io.millrace.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.Series;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -10,11 +11,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs the seeds that have once found a fault.
+/// Runs the seeds that have once found a fault. `build/test` runs the newest, and `build/test long`
+/// all.
 @Tag("slow")
 final class FailedSeedsTest {
   static List<Arguments> seeds() throws IOException {
-    return Files.readAllLines(Simulations.FAILED_SEEDS).stream()
+    return Series.sample(Files.readAllLines(Simulations.FAILED_SEEDS).reversed(), 1).stream()
         .map(line -> line.split(" ", 2))
         .map(words -> Arguments.of(Simulations.valueOf(words[0]), Long.valueOf(words[1])))
         .toList();

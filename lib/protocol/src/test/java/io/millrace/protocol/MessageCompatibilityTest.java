@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// version.
 @Tag("slow")
 class MessageCompatibilityTest {
-  private static final int SAMPLES = 30;
+  private static final int SAMPLES = 3 * Integer.getInteger("millrace.rounds", 1);
 
   /// Requests and responses of our own, which Kafka does not have.
   private static final int OWN_MESSAGES = 75;

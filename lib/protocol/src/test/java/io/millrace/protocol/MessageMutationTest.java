@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// rejected as malformed. Any other exception fails the test.
 @Tag("slow")
 class MessageMutationTest {
-  private static final int SAMPLES = 8;
+  private static final int SAMPLES = 3 * Integer.getInteger("millrace.rounds", 1);
   private static final int MUTATIONS = 40;
   private static final int[] NASTY = {
     Integer.MAX_VALUE, Integer.MIN_VALUE, -1, -2, 0, 1, 0x7fff_0000, 0xffff_ffff, 0x8080_8080

@@ -102,7 +102,9 @@ final class StalledClientTest {
           try (BrokerClient client =
               new BrokerClient(host, new Net.Endpoint("patient", ADDRESS.port()))) {
             client.create("rest");
-            host.clock().sleep(Duration.ofDays(1));
+            // The default limit is ten minutes. Simulating a whole day takes long.
+            host.clock()
+                .sleep(Duration.ofHours(Integer.getInteger("millrace.rounds", 1) > 1 ? 24 : 1));
             assertThat(client.metadata("rest").topics()).hasSize(1);
           }
         });

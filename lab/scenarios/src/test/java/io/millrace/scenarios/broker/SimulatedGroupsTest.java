@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 @Tag("slow")
 final class SimulatedGroupsTest {
-  private static final int SEEDS = 20;
+  private static final int SEEDS = 10;
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)

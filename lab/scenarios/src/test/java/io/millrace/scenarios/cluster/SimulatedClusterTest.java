@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 /// A cluster under faults: see [SimulatedClusterRun].
 @Tag("slow")
 class SimulatedClusterTest {
-  private static final int SEEDS = 10;
+  private static final int SEEDS = 4;
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)

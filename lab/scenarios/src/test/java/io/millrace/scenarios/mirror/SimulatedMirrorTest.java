@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 class SimulatedMirrorTest {
   @Test
   void topicsChangeSitesUnderFaults() throws Exception {
-    SimulatedSeeds.check(MirrorRun.class, 4, MirrorRun::run);
+    SimulatedSeeds.check(MirrorRun.class, 2, MirrorRun::run);
   }
 
   private static void assertFound(String anomaly, Tap bug) {

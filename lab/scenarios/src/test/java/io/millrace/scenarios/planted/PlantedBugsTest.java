@@ -2,53 +2,33 @@ package io.millrace.scenarios.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedJvm;
 import io.millrace.scenarios.cluster.SimulatedClusterRun;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests the checks themselves: the simulated cluster finds every [PlantedBug].
 @Tag("slow")
 class PlantedBugsTest {
   private static final int SEEDS = 1_000;
 
-  /// Catching these takes several or many seeds, and which seeds do changes with the code.
-  private static final Set<PlantedBug> RARE =
-      Set.of(
-          PlantedBug.HIGH_WATERMARK_TOO_HIGH,
-          PlantedBug.UNCLEAN_ELECTION,
-          PlantedBug.IGNORES_FSYNC_ERRORS,
-          PlantedBug.LOSES_WRITES,
-          PlantedBug.FORGETS_PRODUCERS_WHEN_IT_STARTS,
-          PlantedBug.ISR_GROWS_EARLY,
-          PlantedBug.ISR_SHRINKS_UNTOLD,
-          PlantedBug.FORGETS_COMMITS,
-          PlantedBug.COMMITS_INSTEAD_OF_ABORTING,
-          PlantedBug.IGNORES_FULL_DISKS,
-          PlantedBug.REPAIRS_WITHOUT_OTHERS,
-          PlantedBug.REPLAYS_WHAT_WAS_CUT);
-
-  /// Each of these resembles another one, which is found by the same checks.
-  private static final Set<PlantedBug> SIMILAR =
-      Set.of(
-          PlantedBug.NO_DIRECTORY_FSYNC,
-          PlantedBug.SHOWS_UNDECIDED,
-          PlantedBug.MARKER_OF_THE_OTHER_KIND,
-          PlantedBug.KEEPS_THE_FENCED_IN_SYNC,
-          PlantedBug.EVERYBODY_IS_ELIGIBLE,
-          PlantedBug.END_TOO_LOW,
-          PlantedBug.STALE_COMMITS,
-          PlantedBug.READS_WRONG_BITS,
-          PlantedBug.CHANGES_SENT_OFFSETS,
-          PlantedBug.ACKNOWLEDGES_UNWRITTEN_METADATA);
+  /// One bug each in replication, in a broker and in transactions, which the first seeds find.
+  private static final Set<PlantedBug> SAMPLE =
+      EnumSet.of(
+          PlantedBug.ACKNOWLEDGES_BEFORE_REPLICATION,
+          PlantedBug.NO_DEDUPLICATION,
+          PlantedBug.SHOWS_ABORTED);
 
   /// For a JVM that lives for seconds, the optimizing compiler and a concurrent collector cost more
   /// than they save.
@@ -57,24 +37,22 @@ class PlantedBugsTest {
 
   @TempDir private Path directory;
 
-  @Test
-  @Timeout(3600)
-  void bugsAreFound() throws Exception {
-    find(bug -> !RARE.contains(bug) && !SIMILAR.contains(bug) && !bug.needsStore());
+  static List<PlantedBug> bugs() {
+    return Series.sample(
+        Stream.concat(SAMPLE.stream(), Stream.of(PlantedBug.values())).distinct().toList(),
+        SAMPLE.size());
   }
 
-  @Test
-  @Tag("long")
+  @ParameterizedTest
+  @MethodSource("bugs")
   @Timeout(3600)
-  void allOthersAreFound() throws Exception {
-    find(bug -> RARE.contains(bug) || SIMILAR.contains(bug));
-  }
-
-  @Test
-  @Tag("long")
-  @Timeout(3600)
-  void bugsOfTheStoreAreFound() throws Exception {
-    find(PlantedBug::needsStore);
+  void isFound(PlantedBug bug) throws Exception {
+    String line =
+        bug.omission().isPresent()
+            ? findWithout(bug, bug.omission().get())
+            : PlantedBugsRun.search(bug, SEEDS);
+    System.out.println(line);
+    assertThat(PlantedBugsRun.isFound(line)).as(line).isTrue();
   }
 
   /// The planting mechanism changes nothing by itself. The code that this bug omits is present in
@@ -82,20 +60,9 @@ class PlantedBugsTest {
   @Test
   void seedsPassWithoutTheBug() {
     PlantedBug absent = PlantedBug.ACKNOWLEDGES_BEFORE_COMMIT;
-    for (long seed = 0; seed < 2; seed++) {
+    for (long seed : Series.sample(List.of(0L, 1L), 1)) {
       assertThat(SimulatedClusterRun.run(seed, new PlantedBugs(absent, seed)))
           .isEqualTo(SimulatedClusterRun.run(seed));
-    }
-  }
-
-  private void find(Predicate<PlantedBug> wanted) throws Exception {
-    for (PlantedBug bug : Arrays.stream(PlantedBug.values()).filter(wanted).toList()) {
-      String line =
-          bug.omission().isPresent()
-              ? findWithout(bug, bug.omission().get())
-              : PlantedBugsRun.search(bug, SEEDS);
-      System.out.println(line);
-      assertThat(PlantedBugsRun.isFound(line)).as(line).isTrue();
     }
   }
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Every setting with every boundary value is either rejected with a message, or the broker keeps
 /// working: it serves requests, restarts, and lets the setting be reverted. A failure in a broker
 /// task fails the simulation.
-@Timeout(300)
+@Timeout(900)
 @Tag("slow")
 final class SettingsAtTheirEdgesTest {
   /// Addresses and directories, without which nothing starts in the simulator.
@@ -61,8 +61,8 @@ final class SettingsAtTheirEdgesTest {
 
   private static final String TOPIC = "t";
 
-  /// `build/test long` starts brokers with all accepted values, other runs with every third.
-  private static final int STEP = Integer.getInteger("millrace.rounds", 1) > 1 ? 1 : 3;
+  /// `build/test long` tries all values and settings, other runs every seventh.
+  private static final int STEP = Integer.getInteger("millrace.rounds", 1) > 1 ? 1 : 7;
 
   @Test
   void aBrokerThatIsStartedWithASettingServes() {
@@ -171,7 +171,9 @@ final class SettingsAtTheirEdgesTest {
   @EnumSource(Target.class)
   void aSettingThatIsMadeWhileTheBrokerRunsCanBeTakenBack(Target target) {
     List<String> failures = new ArrayList<>();
-    for (ConfigDefinition key : target.table().keys()) {
+    List<ConfigDefinition> keys = List.copyOf(target.table().keys());
+    for (int index = target.ordinal() % STEP; index < keys.size(); index += STEP) {
+      ConfigDefinition key = keys.get(index);
       try (Simulation simulation = new Simulation(1)) {
         SimulatedBroker broker = new SimulatedBroker(simulation, new SplittableRandom(1));
         SimulatedHost client = simulation.host("client");

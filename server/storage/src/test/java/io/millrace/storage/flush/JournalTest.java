@@ -94,9 +94,14 @@ final class JournalTest {
     run(seed, 4_000);
   }
 
+  static Stream<JournalBug> bugs() {
+    return Stream.of(JournalBug.values())
+        .limit(Integer.getInteger("millrace.rounds", 1) > 1 ? Long.MAX_VALUE : 3);
+  }
+
   /// The test above must detect each of these bugs, which proves that it can fail.
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("bugs")
   @Tag("slow")
   void plantedBugsAreFound(JournalBug bug) throws ReflectiveOperationException {
     LongConsumer run = bug.plantIn(Run.class);
