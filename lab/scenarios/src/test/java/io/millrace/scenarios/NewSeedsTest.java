@@ -2,7 +2,9 @@ package io.millrace.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedSeeds;
+import io.millrace.scenarios.oracle.Excuses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
@@ -11,44 +13,58 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 
 /// Gives the simulations new seeds in turns, for the time in the property `seeds.time`. A seed that
-/// fails is added to those of [FailedSeedsTest].
+/// fails is added to those of [FailedSeedsTest]. The property `millrace.start` chooses the seeds;
+/// without it they are random.
 @Tag("seeds")
 final class NewSeedsTest {
   private static final Pattern FAILED = Pattern.compile("^seed (\\d+) failed");
 
   @Test
-  void newSeedsPass() throws Exception {
+  void newSeedsPass(TestReporter reporter) throws Exception {
     Instant end =
         Instant.now().plus(Duration.parse("PT" + System.getProperty("seeds.time", "10m")));
     int processors = Math.max(2, Runtime.getRuntime().availableProcessors());
-    Map<Simulations, Long> counts = new EnumMap<>(Simulations.class);
+    Map<Simulations, Integer> counts = new EnumMap<>(Simulations.class);
     List<String> failures = new ArrayList<>();
-    long next = new Random().nextLong(1_000_000, 1L << 40);
-    Queue<Simulations> turns = new ArrayDeque<>(List.of(Simulations.values()));
+    List<String> ofSwarm = new ArrayList<>();
+    long start = Long.getLong("millrace.start", new Random().nextLong());
+    long next = new SplittableRandom(start).nextLong(1_000_000, 1L << 40);
+    reporter.publishEntry("first seed", Long.toString(next));
+    // The swarm has every other turn. A short run reaches only the first of the others.
+    Queue<Simulations> turns = new ArrayDeque<>();
+    Series.rotated(List.copyOf(EnumSet.complementOf(EnumSet.of(Simulations.SWARM))))
+        .forEach(each -> turns.addAll(List.of(each, Simulations.SWARM)));
     while (Instant.now().isBefore(end)) {
       Simulations simulation = turns.remove();
       turns.add(simulation);
       long count = (long) simulation.seedsInATurn * processors;
-      List<String> lines = SimulatedSeeds.runInJvms(simulation.program, next, count);
-      remember(simulation, lines);
-      failures.addAll(lines);
-      counts.merge(simulation, count, Long::sum);
+      SimulatedSeeds.Results results =
+          SimulatedSeeds.runInJvms(simulation.program, next, count, end.toEpochMilli());
+      remember(simulation, results.failures(), reporter);
+      failures.addAll(results.failures());
+      counts.merge(simulation, results.summaries().size(), Integer::sum);
+      ofSwarm.addAll(simulation == Simulations.SWARM ? results.summaries() : List.of());
       next += count;
     }
-    System.out.println("Seeds tried: " + counts);
+    reporter.publishEntry("seeds that have passed", counts.toString());
+    reporter.publishEntry("records that the swarm has excused", Excuses.total(ofSwarm));
     assertThat(String.join("\n", failures)).isEmpty();
   }
 
-  private static void remember(Simulations simulation, List<String> failures) throws IOException {
+  private static void remember(Simulations simulation, List<String> failures, TestReporter reporter)
+      throws IOException {
     List<String> lines =
         failures.stream()
             .flatMap(line -> FAILED.matcher(line).results())
@@ -56,6 +72,6 @@ final class NewSeedsTest {
             .distinct()
             .toList();
     Files.write(Simulations.FAILED_SEEDS, lines, StandardOpenOption.APPEND);
-    lines.forEach(line -> System.out.println("Added to " + Simulations.FAILED_SEEDS + ": " + line));
+    lines.forEach(line -> reporter.publishEntry("added to " + Simulations.FAILED_SEEDS, line));
   }
 }

@@ -29,7 +29,7 @@ enum Simulations {
   @SuppressWarnings("ImmutableEnumChecker") // a static method
   final LongFunction<SimulatedSeeds.Result> run;
 
-  /// The seeds that one JVM runs in a turn. The swarm gets about half of the time.
+  /// The seeds that one JVM runs in a turn.
   final int seedsInATurn;
 
   Simulations(Class<?> program, LongFunction<SimulatedSeeds.Result> run, int seedsInATurn) {

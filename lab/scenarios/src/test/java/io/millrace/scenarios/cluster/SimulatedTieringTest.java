@@ -3,7 +3,6 @@ package io.millrace.scenarios.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.SimulatedSeeds;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,15 +16,8 @@ class SimulatedTieringTest {
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)
   void noRecordIsLostInTheStoreOrByARestore() throws Exception {
-    List<String> summaries = new ArrayList<>();
-    SimulatedSeeds.check(
-        SimulatedTieringRun.class,
-        SEEDS,
-        seed -> {
-          SimulatedSeeds.Result result = SimulatedTieringRun.run(seed);
-          summaries.add(result.summary());
-          return result;
-        });
+    List<String> summaries =
+        SimulatedSeeds.check(SimulatedTieringRun.class, SEEDS, SimulatedTieringRun::run);
     if (System.getProperty("seeds") == null) {
       for (StoreInvariants.Activity activity : StoreInvariants.Activity.values()) {
         assertThat(String.join("\n", summaries)).containsPattern(activity + "=[1-9]");

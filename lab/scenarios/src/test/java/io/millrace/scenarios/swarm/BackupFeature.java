@@ -1,18 +1,22 @@
 package io.millrace.scenarios.swarm;
 
+import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.ArchiveRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.RestoreClusterResponse;
+import io.millrace.scenarios.oracle.Checks;
+import io.millrace.scenarios.oracle.Entry;
+import io.millrace.scenarios.oracle.RestoreNotes;
+import io.millrace.scenarios.oracle.Rewind;
+import io.millrace.scenarios.oracle.TopicLedger;
+import io.millrace.storage.file.OffsetRange;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Restores: after the loss of the cluster, which then goes on with the result, and of one topic
 /// into a second cluster.
@@ -23,18 +27,15 @@ final class BackupFeature implements Feature {
   /// The time from the decision to delete a topic to its commit.
   private static final long DELETION_NANOS = 1_000_000_000;
 
-  private static final Pattern INCOMPLETE_TOPIC =
-      Pattern.compile("Topic '([^']+)' (?:has only|is not)");
-
   private final World world;
   private final Dice dice;
 
   /// The time of the nodes at which the present history began.
   private long beganMs;
 
-  BackupFeature(World world) {
+  BackupFeature(World world, Dice dice) {
     this.world = world;
-    this.dice = world.dice();
+    this.dice = dice;
     this.beganMs = world.wallMs();
   }
 
@@ -85,35 +86,26 @@ final class BackupFeature implements Feature {
     world.start(fresh);
     RestoreClusterResponse response = restore(fresh, state.id(), topics, untilMs);
     long wantedMs = untilMs < 0 ? state.savedMs() : Math.min(untilMs, state.savedMs());
-    World.require(
+    Checks.require(
         response.restoredMs() >= wantedMs
-            || world.counts().containsKey("damaged object")
+            || world.counts().containsKey("damaged manifests/")
             || old.aheadMs() + old.behindMs() > 0,
         () ->
             "the status has promised %d ms more than is restored"
                 .formatted(wantedMs - response.restoredMs()));
     long horizonNanos = nanosOf(response.restoredMs(), old);
-    Set<String> incomplete = takeReports(response);
+    RestoreNotes notes = notesOf(response, fresh);
     if (topics.isEmpty()) {
       requireTopics(
-          fresh,
-          horizonNanos,
-          hasTime ? world.nanosAt(untilMs + ROUNDING_MS) : Entry.NEVER,
-          incomplete);
+          fresh, horizonNanos, hasTime ? world.nanosAt(untilMs + ROUNDING_MS) : Entry.NEVER, notes);
     }
-    if (hasTime) {
-      world.ledger().excuseSuperseded(horizonNanos);
-    }
-    boolean hasGroups =
-        topics.isEmpty()
-            && response.notes().stream()
-                .noneMatch(note -> note.startsWith("Group") || note.contains("Some groups"));
     world.rewind(
         new Rewind(
             horizonNanos,
             world.nanosAt(response.restoredMs() + old.behindMs() + ROUNDING_MS),
             true,
-            hasGroups));
+            notes));
+    response.notes().forEach(note -> StoreFeature.takeReport(world, note));
     return true;
   }
 
@@ -152,7 +144,7 @@ final class BackupFeature implements Feature {
                 throw e;
               }
             });
-    World.require(
+    Checks.require(
         response.archiveId().equals(archive),
         () ->
             "archive %s is restored without asking, but the cluster had %s"
@@ -166,38 +158,33 @@ final class BackupFeature implements Feature {
             "restore the offsets",
             client ->
                 World.call(client, operations -> operations.backup().commit(response.offsets())));
-    World.require(
+    Checks.require(
         errors.values().stream().allMatch(String::isEmpty),
         () -> "offsets cannot be restored: " + errors);
     return response;
   }
 
-  /// Excuses what a restore has named. Returns the topics that it has called incomplete.
-  private Set<String> takeReports(RestoreClusterResponse response) {
-    Set<String> incomplete = new TreeSet<>();
-    for (String note : response.notes()) {
-
-      Matcher topic = INCOMPLETE_TOPIC.matcher(note);
-      if (!StoreFeature.takeReport(world, note) && topic.find()) {
-        incomplete.add(topic.group(1));
-        world.ledger().named(topic.group(1)).forEach(TopicLedger::reportAll);
-      }
-    }
-    return incomplete;
+  private RestoreNotes notesOf(RestoreClusterResponse response, Site into) {
+    world.await("the restored topics are known", into.cluster()::isWhole);
+    Archive catalog = into.image().archive();
+    return new RestoreNotes(
+        response.notes(),
+        (topic, partition) -> {
+          PartitionArchive archive = catalog.of(topic, partition);
+          return new OffsetRange(archive.start(), archive.restored().end());
+        });
   }
 
   /// A topic that was deleted later comes back only with a time, and not after a purge.
-  private void requireTopics(
-      Site fresh, long horizonNanos, long untilNanos, Set<String> incomplete) {
-    world.await("the restored topics are known", fresh.cluster()::isWhole);
+  private void requireTopics(Site fresh, long horizonNanos, long untilNanos, RestoreNotes notes) {
     for (TopicLedger topic : liveAt(horizonNanos)) {
       boolean isDue =
           !topic.mayBeDeleted
               || (topic.deletedNanos - DELETION_NANOS > untilNanos
                   && !topic.mayBePurged
                   && world.site().behindMs() + world.site().aheadMs() == 0);
-      World.require(
-          !isDue || fresh.image().topic(topic.id).isPresent() || incomplete.contains(topic.name),
+      Checks.require(
+          !isDue || fresh.image().topic(topic.id).isPresent() || notes.isLeftOut(topic),
           () -> "topic " + topic + " is not restored, and nothing has reported that");
     }
   }
@@ -221,11 +208,8 @@ final class BackupFeature implements Feature {
     world.start(second);
     RestoreClusterResponse response =
         restore(second, site.image().archive().state().id(), List.of(name), -1);
-    if (!response.isPartial()) {
-      var _ =
-          new TopicAudit(world.ledger(), TopicAudit.Contents.of(world, second, name))
-              .check(nanosOf(response.restoredMs(), site));
-    }
+    RestoreNotes notes = notesOf(response, second);
+    TopicReader.read(world, second, name).check(nanosOf(response.restoredMs(), site), notes);
     world.pass(Duration.ofSeconds(2));
     second.destroy();
     world.count("restore beside");

@@ -6,6 +6,7 @@ import io.millrace.client.internal.access.Machinery;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
+import io.millrace.scenarios.oracle.Loss;
 import io.millrace.simulator.SimulatedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,19 +28,19 @@ final class DamageFeature implements Feature {
   private static final Pattern RANGE = Pattern.compile("(\\d+)(?:-(\\d+))?");
 
   private static final Pattern LOGGED =
-      Pattern.compile("this replica of (\\S+)-(\\d+) lacks the offsets (.*)");
+      Pattern.compile(
+          ".* of (\\S+)-(\\d+) (?:lacks the offsets|was damaged: the records with these offsets are lost:) ([^.]*).*");
 
   private final World world;
   private final Dice dice;
   private @Nullable Damage damage;
-  private int warningsRead;
 
   /// @param undo mends the file, as an operator does who has a copy of it
   private record Damage(SimulatedCluster.Node node, int deaths, Runnable undo) {}
 
-  DamageFeature(World world) {
+  DamageFeature(World world, Dice dice) {
     this.world = world;
-    this.dice = world.dice();
+    this.dice = dice;
   }
 
   @Override
@@ -110,7 +111,7 @@ final class DamageFeature implements Feature {
       damage = null;
     }
     if (world.counts().containsKey("damaged file")) {
-      readWarnings();
+
       for (SimulatedCluster.Node node : world.site().cluster().nodes()) {
         if (node.isServing()) {
           world.run("describe the logs", client -> readLosses(client, node));
@@ -119,17 +120,10 @@ final class DamageFeature implements Feature {
     }
   }
 
-  private boolean isTiered(String topic, int partition) {
-    return world
-        .image()
-        .topic(topic)
-        .filter(each -> world.image().archive().of(each.id(), partition).isTiered())
-        .isPresent();
-  }
-
   /// An undelete may bring a partition back from one replica.
   private boolean mayBeOnlyCopy(String topic) {
-    return world.counts().containsKey("undeleted")
+    return world.ledger().named(topic).stream().anyMatch(each -> each.mayBeUndeleted)
+        || world.site().shape().replicas() == 1
         || world.image().topic(topic).filter(each -> each.replicationFactor() == 1).isPresent();
   }
 
@@ -145,32 +139,18 @@ final class DamageFeature implements Feature {
     }
     for (var topic : response.results().stream().flatMap(each -> each.topics().stream()).toList()) {
       for (var partition : topic.partitions()) {
-        List<String> lines = partition.losses().lines().toList();
-        String missing = lines.isEmpty() ? "" : lines.getFirst();
-        // The offsets are listed only while they are in the local log, and the file for good.
-        if (lines.size() > 1 && isTiered(topic.name(), partition.partitionIndex())) {
-          missing +=
-              " 0-"
-                  + world
-                      .image()
-                      .archive()
-                      .of(
-                          world.image().topic(topic.name()).orElseThrow().id(),
-                          partition.partitionIndex())
-                      .end();
-        }
+        String missing = partition.losses().lines().findFirst().orElse("");
         report(new TopicPartition(topic.name(), partition.partitionIndex()), missing);
       }
     }
   }
 
-  /// The status no longer lists a replica that has been moved away.
-  private void readWarnings() {
-    for (List<String> lines = world.warnings(); warningsRead < lines.size(); warningsRead++) {
-      Matcher line = LOGGED.matcher(lines.get(warningsRead));
-      if (line.matches()) {
-        report(new TopicPartition(line.group(1), Integer.parseInt(line.group(2))), line.group(3));
-      }
+  /// The status lists offsets only while the replica is there, and they are in its local log.
+  @Override
+  public void onWarning(String warning) {
+    Matcher line = LOGGED.matcher(warning);
+    if (world.counts().containsKey("damaged file") && line.matches()) {
+      report(new TopicPartition(line.group(1), Integer.parseInt(line.group(2))), line.group(3));
     }
   }
 
@@ -179,7 +159,7 @@ final class DamageFeature implements Feature {
       long first = Long.parseLong(range.group(1));
       long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
       if (mayBeOnlyCopy(partition.topic())) {
-        world.reportLoss(partition, first, last);
+        world.report(new Loss(partition, first, last, world.nanos()));
       }
     }
   }

@@ -9,13 +9,9 @@ import java.util.SplittableRandom;
 final class Dice {
   private final SplittableRandom random;
 
-  Dice(long seed) {
-    this.random = new SplittableRandom(seed);
-  }
-
-  /// Dice whose use does not change the results of these.
-  Dice split() {
-    return new Dice(random.nextLong());
+  /// The stream with this name. It does not depend on which other streams a run has.
+  Dice(long seed, String name) {
+    this.random = new SplittableRandom(new SplittableRandom(seed).nextLong() + name.hashCode());
   }
 
   long seed() {

@@ -1,13 +1,16 @@
 package io.millrace.scenarios.swarm;
 
 import io.millrace.broker.fixture.SimulatedProgram;
+import io.millrace.scenarios.oracle.Checks;
+import io.millrace.scenarios.oracle.Ledger;
+import io.millrace.scenarios.oracle.Rewind;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The part that a feature of the product plays in the swarm. To add one, implement this and list
-/// it in [SwarmRun]. Records that go through the [Ledger] need no check of their own.
+/// it in [Features]. Records that go through the [Ledger] need no check of their own.
 interface Feature {
   /// Adds the settings of the brokers of a new cluster.
   default void configure(Map<String, String> broker) {}
@@ -31,6 +34,9 @@ interface Feature {
   /// Ends the faults that its deeds have caused.
   default void heal() {}
 
+  /// Sees a warning or an error that a node logs.
+  default void onWarning(String line) {}
+
   /// Follows the product's advice on a problem that it reports. Called while the cluster recovers.
   default void attend() {}
 
@@ -47,7 +53,7 @@ interface Feature {
     String before = observe();
     return () -> {
       String after = observe();
-      World.require(
+      Checks.require(
           after.equals(before),
           () -> "a restart has changed%n  %s to%n  %s".formatted(before, after));
     };

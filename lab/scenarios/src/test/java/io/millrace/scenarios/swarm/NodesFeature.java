@@ -7,6 +7,9 @@ import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.BrokerMode;
+import io.millrace.scenarios.oracle.RestoreNotes;
+import io.millrace.scenarios.oracle.Rewind;
+import io.millrace.scenarios.oracle.TopicKind;
 import io.millrace.simulator.SimulatedHost;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +28,9 @@ final class NodesFeature implements Feature {
   /// @param audits how many audits had passed when it was taken
   private record Copy(SimulatedCluster.Copy disks, long nanos, int audits) {}
 
-  NodesFeature(World world) {
+  NodesFeature(World world, Dice dice) {
     this.world = world;
-    this.dice = world.dice();
+    this.dice = dice;
   }
 
   @Override
@@ -128,7 +131,7 @@ final class NodesFeature implements Feature {
     world.await(
         "the nodes serve from their old disks",
         () -> cluster.nodes().stream().allMatch(SimulatedCluster.Node::isServing));
-    world.rewind(new Rewind(old.nanos, old.nanos, false, true));
+    world.rewind(new Rewind(old.nanos, old.nanos, false, RestoreNotes.NONE));
     return true;
   }
 

@@ -8,57 +8,48 @@ import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.access.Machinery;
 import io.millrace.client.internal.queue.AcknowledgeType;
+import io.millrace.client.record.StoredRecord;
 import io.millrace.metadata.Topic;
-import io.millrace.protocol.Uuid;
 import io.millrace.rest.SessionlessQueue;
+import io.millrace.scenarios.oracle.Checks;
+import io.millrace.scenarios.oracle.Entry;
+import io.millrace.scenarios.oracle.QueueAudit;
+import io.millrace.scenarios.oracle.Rewind;
+import io.millrace.scenarios.oracle.Span;
+import io.millrace.scenarios.oracle.TopicAudit;
 import io.millrace.simulator.SimulatedHost;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
-/// A share group. Every record is accepted, or gets its dead letter however late that topic comes,
-/// or its loss is reported. A restart uses up no delivery.
+/// A share group, which [QueueAudit] judges. The topic for its dead letters may come late. A
+/// restart uses up no delivery.
 final class QueuesFeature implements Feature {
   private static final String GROUP = "workers";
   private static final String TOPIC = "jobs";
-  private static final String LETTERS = "dlq.jobs";
-  private static final String STATE = "__share_group_state";
+  private static final String LETTERS = QueueAudit.LETTERS;
 
   /// Longer than a leader holds a warning back.
   private static final Duration WARNING_DELAY = Duration.ofSeconds(12);
 
   private final World world;
   private final Dice dice;
-  private final QueueLosses losses;
-
-  /// The records that a member has tried to accept or reject.
-  private final Set<Integer> finished = new HashSet<>();
-
-  /// The records whose rejection the cluster has acknowledged.
-  private final List<Entry> rejected = new ArrayList<>();
-
+  private final QueueAudit audit;
   private final boolean hasKeyOrder;
 
-  /// From this id on, records were sent when the group had a start offset in every partition.
-  private int firstOwed = Integer.MAX_VALUE;
-
-  /// The topic for which that holds.
-  private Uuid startedIn = Uuid.ZERO;
-
-  QueuesFeature(World world) {
+  QueuesFeature(World world, Dice dice) {
     this.world = world;
-    this.dice = world.dice();
-    this.losses = new QueueLosses(world);
+    this.dice = dice;
+    this.audit = new QueueAudit(world.ledger());
     this.hasKeyOrder = dice.percent(30);
   }
 
@@ -81,10 +72,9 @@ final class QueuesFeature implements Feature {
       createLetters();
     }
     Topic topic = world.image().topic(TOPIC).orElseThrow();
-    if (!topic.id().equals(startedIn) && !world.hasReportedLoss(STATE)) {
+    if (!audit.hasStartedIn(topic.id())) {
       world.await("the queue has started", () -> world.ask("start", each -> start(each, topic)));
-      startedIn = topic.id();
-      firstOwed = world.ledger().size();
+      audit.onStarted(topic.id());
     }
   }
 
@@ -174,134 +164,100 @@ final class QueuesFeature implements Feature {
               : dice.pick(List.of(AcknowledgeType.REJECT, AcknowledgeType.RELEASE));
       outcomes.put(each.lock(), type);
       if (type != AcknowledgeType.RELEASE) {
-        finished.add(entry.id);
+        audit.onFinishing(entry);
       }
       if (type == AcknowledgeType.REJECT) {
         rejections.put(each.lock(), entry);
       }
     }
+    Span state = world.site().nextOffsets(QueueAudit.STATE);
+    Span letter = world.site().nextOffsets(LETTERS);
     rejections.keySet().removeAll(queue.acknowledge(outcomes).keySet());
-    rejected.addAll(rejections.values());
+    rejections.values().forEach(job -> audit.onRejected(job, state, letter));
+  }
+
+  @Override
+  public void onWarning(String line) {
+    audit.onWarning(line);
   }
 
   @Override
   public void audit() {
-    if (world.image().topic(TOPIC).isEmpty() || world.hasReportedLoss(STATE)) {
+    if (world.image().topic(TOPIC).isEmpty()) {
       return;
     }
-    TopicLedger topic = world.ledger().topic(world.image().topic(TOPIC).orElseThrow().id());
     // A restore of one topic has no settings of a group that had not begun.
     configureGroup();
     world.run("subscribe", QueuesFeature::subscribe);
-    List<Entry> waiting = new ArrayList<>(topic.entries);
+    workUntil("the queue has delivered everything", audit::settleJobs);
+    if (world.image().topic(LETTERS).isPresent()) {
+      workUntil(
+          "every rejected job has its dead letter",
+          (jobs, counts) -> audit.settleLetters(jobs, letters(), counts));
+      world.count("dead letters");
+    }
+    world.count("queue audit");
+  }
+
+  /// Accepts jobs until `settle` returns none that the group still owes.
+  private void workUntil(
+      String what, BiFunction<TopicAudit, Map<Integer, Long>, List<Entry>> settle) {
     long warnedBy = world.nanos() + WARNING_DELAY.toNanos();
+    List<Entry> waiting = new ArrayList<>();
     try {
       world.await(
-          "the queue has delivered everything",
+          what,
           () -> {
             world.run("work", client -> takeSome(client, false));
-            waiting.removeIf(each -> isSettled(topic, each));
-            return waiting.isEmpty() || (world.nanos() > warnedBy && areCounted(topic, waiting));
+            TopicAudit jobs = TopicReader.read(world, world.site(), TOPIC);
+            waiting.clear();
+            waiting.addAll(
+                settle.apply(jobs, world.nanos() > warnedBy ? skippedCounts() : Map.of()));
+            return waiting.isEmpty();
           });
     } catch (AssertionError e) {
       throw new AssertionError(
           "%s; %s waits".formatted(e.getMessage(), waiting.stream().limit(3).toList()), e);
     }
-    if (world.image().topic(LETTERS).isPresent()) {
-      checkLetters(topic);
-    }
   }
 
-  private boolean isSettled(TopicLedger topic, Entry entry) {
-    if (entry.dueNanos == Entry.NEVER
-        || topic.isReportedLost(entry)
-        || finished.contains(entry.id)) {
-      return true;
-    } else if (!mayBeGone(topic, entry)) {
-      return false;
-    } else if (losses.isWarnedOf(entry)) {
-      world.count("reported by the queue");
-      finished.add(entry.id);
-      return true;
-    }
-    return entry.id < firstOwed || !topic.id.equals(startedIn);
+  private Map<Integer, Long> skippedCounts() {
+    return world
+        .ask("describe the queue", client -> client.admin().queues().status(GROUP))
+        .entrySet()
+        .stream()
+        .filter(each -> each.getKey().topic().equals(TOPIC))
+        .collect(
+            Collectors.toMap(each -> each.getKey().partition(), each -> each.getValue().expired()));
   }
 
-  private boolean mayBeGone(TopicLedger topic, Entry entry) {
-    return entry.isExcused
-        || (topic.mayCompact() && isSuperseded(topic, entry))
-        || topic.mayHaveExpired(entry, 0, world.wallMs() + world.site().aheadMs());
+  private List<QueueAudit.Letter> letters() {
+    return world.ask(
+        "read the dead letters",
+        client -> {
+          List<QueueAudit.Letter> letters = new ArrayList<>();
+          client.topic(LETTERS).read().untilEnd().forEach(each -> letters.add(letterOf(each)));
+          return letters;
+        });
   }
 
-  private static boolean isSuperseded(TopicLedger topic, Entry entry) {
-    return topic.entries.stream().anyMatch(each -> each != entry && each.key.equals(entry.key));
+  private static QueueAudit.Letter letterOf(StoredRecord<String, String> record) {
+    return new QueueAudit.Letter(
+        record.offset(),
+        Integer.parseInt(Objects.requireNonNull(record.header("__dlq.errors.partition"))),
+        Long.parseLong(Objects.requireNonNull(record.header("__dlq.errors.offset"))),
+        record.value() != null);
   }
 
-  private boolean areCounted(TopicLedger topic, List<Entry> lost) {
-    boolean areCounted =
-        lost.stream().allMatch(each -> mayBeGone(topic, each))
-            && losses.areCounted(GROUP, TOPIC, lost);
-    if (areCounted) {
-      world.count("only counted by the queue");
-      lost.forEach(each -> finished.add(each.id));
-    }
-    return areCounted;
-  }
-
-  private void checkLetters(TopicLedger topic) {
-    rejected.removeIf(each -> each.topic != topic || each.offset < 0 || topic.mayBeDeleted);
-    for (int attempt = 1; !rejected.isEmpty(); attempt++) {
-      World.require(
-          attempt < 60, () -> rejected.getFirst() + " was rejected, but has no dead letter");
-      Map<String, Boolean> areCopies = new HashMap<>();
-      world.run(
-          "read the dead letters",
-          client -> {
-            takeSome(client, false);
-            client
-                .topic(LETTERS)
-                .read()
-                .untilEnd()
-                .forEach(
-                    each ->
-                        areCopies.merge(
-                            each.header("__dlq.errors.partition")
-                                + " "
-                                + each.header("__dlq.errors.offset"),
-                            each.value() != null,
-                            Boolean::logicalOr));
-          });
-      world.attend();
-      rejected.removeIf(
-          each ->
-              hasLetter(each, areCopies.get(each.partition + " " + each.offset))
-                  || world.hasReportedLoss(LETTERS)
-                  || world.hasReportedLoss(STATE));
-      world.count("dead letters");
-      world.pass(Duration.ofMillis(rejected.isEmpty() ? 0 : 500));
-    }
-  }
-
-  /// A rejection also succeeds if the record was given up as deleted just before.
-  ///
-  /// @param isCopy null if there is no letter
-  private boolean hasLetter(Entry entry, @Nullable Boolean isCopy) {
-    return Boolean.TRUE.equals(isCopy)
-        || losses.isWarnedOf(entry)
-        || (isCopy != null && losses.areCounted(GROUP, TOPIC, List.of(entry)));
-  }
-
-  /// A restore has only the start offsets of a share group, and rejected records come again.
   @Override
   public void onRewind(Rewind rewind) {
-    rejected.clear();
-    startedIn = Uuid.ZERO;
+    audit.onRewind();
   }
 
   /// Lets a member hold a record. Its next delivery has to have the same number.
   @Override
   public Runnable beforeRestart() {
-    if (world.image().topic(TOPIC).isEmpty() || world.hasReportedLoss(STATE)) {
+    if (world.image().topic(TOPIC).isEmpty()) {
       return () -> {};
     }
     Entry entry =
@@ -311,7 +267,7 @@ final class QueuesFeature implements Feature {
     return () -> {
       int after = hold(entry);
       endHolder();
-      World.require(
+      Checks.require(
           before < 0 || after < 0 || after == before,
           () ->
               "a restart has used up a delivery of %s: it had number %d, and now has %d"
@@ -355,7 +311,7 @@ final class QueuesFeature implements Feature {
                               numbers.add(Delivery.attempt());
                               holder().clock().sleep(Duration.ofDays(1));
                             }
-                            finished.add(Entry.idOf(record));
+                            audit.onFinishing(world.ledger().entry(Entry.idOf(record)));
                           });
             });
     long end = world.nanos() + Duration.ofSeconds(5).toNanos();

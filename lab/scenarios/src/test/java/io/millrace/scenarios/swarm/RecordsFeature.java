@@ -10,6 +10,10 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.metadata.ConfigResource;
+import io.millrace.scenarios.oracle.Entry;
+import io.millrace.scenarios.oracle.Ledger;
+import io.millrace.scenarios.oracle.TopicAudit;
+import io.millrace.scenarios.oracle.TopicKind;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.workloads.Calls;
 import java.time.Duration;
@@ -42,9 +46,9 @@ final class RecordsFeature implements Feature {
     private static final long serialVersionUID = 1;
   }
 
-  RecordsFeature(World world) {
+  RecordsFeature(World world, Dice dice) {
     this.world = world;
-    this.dice = world.dice();
+    this.dice = dice;
     this.hasTransactions = dice.percent(50);
     this.age = Duration.ofDays(dice.percent(50) ? 6 : 0);
     Stream.of("plain1", "keyed0", "keyed1").filter(_ -> dice.percent(45)).forEach(names::add);
@@ -113,13 +117,12 @@ final class RecordsFeature implements Feature {
 
   private void transact(SimulatedHost host, BooleanSupplier stopped) throws InterruptedException {
     Tap protocol = dice.percent(30) ? ProductClients.TRANSACTIONS_V1 : ProductClients.NEWEST;
-    List<Entry> previous = List.of();
+    List<Entry> sent = new ArrayList<>();
     try (Client client = world.site().connect(host, protocol, world.ledger().tap())) {
       while (!stopped.getAsBoolean()) {
         try (Transactions transactions = client.transactions(host.name(), TRANSACTION_TIMEOUT)) {
           while (!stopped.getAsBoolean()) {
-            List<Entry> committed = transact(host, client, transactions, previous);
-            previous = committed.isEmpty() ? previous : committed;
+            transact(host, client, transactions, sent);
             host.clock().sleep(dice.millis(0, 400));
           }
         } catch (ClientException e) {
@@ -129,12 +132,11 @@ final class RecordsFeature implements Feature {
     }
   }
 
-  /// Returns the records of the transaction; none if it was aborted.
-  ///
-  /// @param previous the records of this producer's last committed transaction
-  private List<Entry> transact(
-      SimulatedHost host, Client client, Transactions transactions, List<Entry> previous)
+  /// @param sent the records of this producer, to which those of this transaction are added
+  private void transact(
+      SimulatedHost host, Client client, Transactions transactions, List<Entry> sent)
       throws InterruptedException {
+    List<Entry> previous = List.copyOf(sent);
     List<Entry> together = new ArrayList<>();
     List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
     try {
@@ -144,9 +146,12 @@ final class RecordsFeature implements Feature {
               String topic = dice.pick(world.topics(""));
               Entry entry = newEntry(topic, together);
               entry.isTransactional = true;
+              sent.add(entry);
               receipts.add(transaction.send(client.topic(topic), toRecord(topic, entry)));
-              // A transaction gets no record in before the previous one has its markers.
-              var _ = receipts.getLast().thenRun(() -> world.ledger().noteMarkers(previous));
+              var _ =
+                  receipts
+                      .getLast()
+                      .thenAccept(receipt -> onWritten(host, entry, receipt, previous));
             }
             host.clock().sleep(dice.percent(10) ? dice.millis(0, 2_000) : dice.millis(0, 30));
             if (dice.percent(20)) {
@@ -155,7 +160,7 @@ final class RecordsFeature implements Feature {
           });
     } catch (GivenUp | ClientException.Aborted e) {
       together.forEach(each -> each.isAborted = true);
-      return List.of();
+      return;
     } catch (InterruptedException | ClientException e) {
       throw e;
     } catch (Exception e) {
@@ -164,7 +169,12 @@ final class RecordsFeature implements Feature {
     for (int i = 0; i < together.size(); i++) {
       world.ledger().acknowledge(together.get(i), receipts.get(i).join());
     }
-    return together;
+  }
+
+  private void onWritten(SimulatedHost host, Entry entry, Receipt receipt, List<Entry> previous) {
+    // A transaction gets no record in before the previous ones have their markers.
+    world.ledger().noteMarkers(previous);
+    Calls.judge(host, () -> world.ledger().locate(entry, receipt));
   }
 
   @Override
@@ -174,33 +184,10 @@ final class RecordsFeature implements Feature {
   }
 
   private void checkRecords() {
-    List<TopicAudit> audits = new ArrayList<>();
-    for (String name : world.topics("")) {
-      audits.add(new TopicAudit(world.ledger(), TopicAudit.Contents.of(world, world.site(), name)));
-    }
+    List<TopicAudit> audits =
+        world.topics("").stream().map(name -> TopicReader.read(world, world.site(), name)).toList();
     world.attend();
-    // A record that can be read is a promise too, and so are the others of its transaction.
-    for (TopicAudit audit : audits) {
-      world.ledger().noteMarkers(audit.present());
-      for (Entry seen : audit.present()) {
-        for (Entry each : seen.isAborted ? List.<Entry>of() : seen.together) {
-          if (each == seen || wasWrittenToItsTopic(each)) {
-            each.dueNanos = Math.min(each.dueNanos, world.nanos());
-          }
-        }
-      }
-    }
-    audits.forEach(audit -> audit.check(Entry.NEVER).forEach(gone -> gone.isExcused = true));
-    for (TopicLedger topic : world.ledger().topics()) {
-      if (topic.deletedNanos == Entry.NEVER) {
-        topic.forgetSettings();
-      }
-    }
-    world.ledger().applySettings(world.site());
-  }
-
-  private static boolean wasWrittenToItsTopic(Entry entry) {
-    return entry.topic != null && !entry.topic.mayBeDeleted;
+    world.ledger().settle(audits, world.site());
   }
 
   @Override

@@ -8,6 +8,9 @@ import io.millrace.connection.VersionedRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.SchemaRegistryRequest;
 import io.millrace.protocol.message.SchemaRegistryResponse;
+import io.millrace.scenarios.oracle.Checks;
+import io.millrace.scenarios.oracle.Rewind;
+import io.millrace.scenarios.oracle.SchemaAudit;
 import io.millrace.simulator.SimulatedHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,9 +23,10 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The schema registry. It keeps every schema under its ID, and gives no ID twice.
+/// The schema registry, which [SchemaAudit] judges.
 final class SchemasFeature implements Feature {
-  private static final String TOPIC = "_schemas";
+  private static final String TOPIC = SchemaAudit.TOPIC;
+  private static final Pattern SUBJECT = Pattern.compile("\"([^\"]+)\"");
   private static final Pattern ID = Pattern.compile("\"id\":(\\d+)");
   private static final String BODY =
       """
@@ -31,15 +35,13 @@ final class SchemasFeature implements Feature {
 
   private final World world;
   private final Dice dice;
-  private final SortedMap<Integer, Registration> byId = new TreeMap<>();
+  private final SchemaAudit audit;
   private int names;
 
-  /// @param nanos when it was acknowledged; [Entry#NEVER] if a rewind may have lost it
-  private record Registration(String name, long nanos) {}
-
-  SchemasFeature(World world) {
+  SchemasFeature(World world, Dice dice) {
     this.world = world;
-    this.dice = world.dice();
+    this.dice = dice;
+    this.audit = new SchemaAudit(world.ledger());
   }
 
   @Override
@@ -51,6 +53,7 @@ final class SchemasFeature implements Feature {
     try (Client client = world.site().connect(host)) {
       while (!stopped.getAsBoolean()) {
         String name = "Schema" + names++ + "x";
+        audit.onRequest(name, world.site().nextOffsets(TOPIC));
         try {
           Matcher id =
               ID.matcher(
@@ -60,7 +63,8 @@ final class SchemasFeature implements Feature {
                       "/subjects/" + name + "/versions",
                       BODY.replace("NAME", name)));
           if (id.find()) {
-            noteId(Integer.parseInt(id.group(1)), name);
+            world.count("schemas");
+            audit.onRegistered(name, Integer.parseInt(id.group(1)), world.site().logEnd(TOPIC));
           }
         } catch (ClientException | UncheckedIOException e) {
           // Its outcome is unknown.
@@ -68,14 +72,6 @@ final class SchemasFeature implements Feature {
         host.clock().sleep(dice.millis(100, 1_500));
       }
     }
-  }
-
-  private void noteId(int id, String name) {
-    world.count("schemas");
-    Registration other = byId.put(id, new Registration(name, world.nanos()));
-    World.require(
-        other == null || world.hasReportedLoss(TOPIC),
-        () -> "the schema ID %d is given twice: to %s and to %s".formatted(id, other, name));
   }
 
   /// Returns the status, a space and the body.
@@ -117,32 +113,34 @@ final class SchemasFeature implements Feature {
 
   @Override
   public void audit() {
-    byId.forEach(
-        (id, registration) -> {
-          if (registration.nanos != Entry.NEVER) {
-            String found =
-                world.ask("schema " + id, client -> call(client, "GET", "/schemas/ids/" + id, ""));
-            World.require(
-                found.contains(registration.name) || world.hasReportedLoss(TOPIC),
-                () -> "%s had the ID %d, which now gives %s".formatted(registration, id, found));
-          }
-        });
+    Map<Integer, String> responses = new TreeMap<>();
+    for (int id : audit.dueIds()) {
+      responses.put(
+          id, world.ask("schema " + id, client -> call(client, "GET", "/schemas/ids/" + id, "")));
+    }
+    world.attend();
+    responses.forEach(audit::check);
+    world.count("schema audit");
   }
 
   @Override
   public void onRewind(Rewind rewind) {
-    // Without its topic, a cluster has a registry of its own.
-    boolean hasTopic = world.image().topic(TOPIC).isPresent();
-    byId.values()
-        .removeIf(each -> !hasTopic || (!rewind.isRestore() && each.nanos >= rewind.nanos()));
-    byId.replaceAll(
-        (_, each) -> each.nanos < rewind.nanos() ? each : new Registration(each.name, Entry.NEVER));
+    audit.onRewind(rewind, world.image().topic(TOPIC).isPresent());
   }
 
   @Override
-  public String observe() {
-    String subjects = world.ask("the subjects", client -> call(client, "GET", "/subjects", ""));
-    // A registry keeps in memory what its log has lost.
-    return world.hasReportedLoss(TOPIC) ? "" : subjects;
+  public Runnable beforeRestart() {
+    List<String> before = subjects();
+    return () -> {
+      List<String> after = subjects();
+      world.attend();
+      audit.checkRestart(before, after);
+    };
+  }
+
+  private List<String> subjects() {
+    String response = world.ask("the subjects", client -> call(client, "GET", "/subjects", ""));
+    Checks.require(response.startsWith("200"), () -> "the subjects cannot be listed: " + response);
+    return SUBJECT.matcher(response).results().map(each -> each.group(1)).toList();
   }
 }

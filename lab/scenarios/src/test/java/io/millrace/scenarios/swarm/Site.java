@@ -3,8 +3,10 @@ package io.millrace.scenarios.swarm;
 import io.millrace.broker.fixture.ClientWire;
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ProductClients;
+import io.millrace.broker.fixture.ReplicaBatches;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.client.Client;
+import io.millrace.config.Listener;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
@@ -15,8 +17,13 @@ import io.millrace.metadata.SharedSettings;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.TopicConfigs;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.replication.HostedPartition;
+import io.millrace.scenarios.oracle.Metadata;
+import io.millrace.scenarios.oracle.Span;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
+import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.net.NoRouteToHostException;
 import java.nio.file.Path;
@@ -27,9 +34,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A cluster on machines of its own, with its faults and clocks.
-final class Site {
+final class Site implements Metadata {
   private static final List<Path> ONE_DISK = List.of(Path.of("/data"));
   private static final List<Path> TWO_DISKS =
       List.of(Path.of("/data/first"), Path.of("/data/second"));
@@ -114,7 +122,8 @@ final class Site {
     return shape;
   }
 
-  ClusterImage image() {
+  @Override
+  public ClusterImage image() {
     return cluster.image();
   }
 
@@ -138,8 +147,8 @@ final class Site {
     files.subList(0, files.size() - 1).clear();
   }
 
-  /// The settings that a topic may have on any node.
-  List<Config> configs(ClusterImage image, String topic) {
+  @Override
+  public List<Config> configs(ClusterImage image, String topic) {
     return files.stream()
         .map(
             file ->
@@ -147,6 +156,24 @@ final class Site {
                     SharedSettings.ofAllBrokers(file, image),
                     image.config(ConfigResource.topic(topic))))
         .toList();
+  }
+
+  /// The offsets that the next record of a topic with one partition may get.
+  Span nextOffsets(String topic) {
+    return Span.open(
+        simulation.nanos(),
+        logs(topic).mapToLong(log -> log.view().committedOffset()).max().orElse(0));
+  }
+
+  /// An offset after all acknowledged records of a topic with one partition.
+  long logEnd(String topic) {
+    return logs(topic).mapToLong(PartitionLog::logEndOffset).max().orElse(Long.MAX_VALUE);
+  }
+
+  private Stream<PartitionLog> logs(String topic) {
+    return cluster.nodes().stream()
+        .flatMap(node -> ReplicaBatches.find(node, new TopicPartition(topic, 0)).stream())
+        .map(HostedPartition::log);
   }
 
   /// Cuts the power of all nodes.

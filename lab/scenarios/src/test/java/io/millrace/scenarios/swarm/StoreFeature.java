@@ -3,24 +3,18 @@ package io.millrace.scenarios.swarm;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.client.Client;
 import io.millrace.host.StoreAddress;
-import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeArchiveResponse;
+import io.millrace.scenarios.oracle.Checks;
+import io.millrace.scenarios.oracle.Loss;
 import io.millrace.simulator.SimulatedStore;
 import io.millrace.simulator.StoreFaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Tiered topics, the faults of the store, and damage to one of its objects.
 final class StoreFeature implements Feature {
   static final StoreAddress ADDRESS = StoreAddress.parse("s3://bucket/logs");
-
-  /// A range as the product names it.
-  private static final Pattern LOST =
-      Pattern.compile(
-          "(\\S+)-(\\d+), offsets (\\d+) to (\\d+)(?: \\(and transactions from offset (\\d+)\\))?:");
 
   private final World world;
   private final Dice dice;
@@ -28,9 +22,9 @@ final class StoreFeature implements Feature {
   private final boolean hasBackup;
 
   /// @param hasBackup whether the store has more than the tiered topics
-  StoreFeature(World world, boolean hasBackup) {
+  StoreFeature(World world, Dice dice, boolean hasBackup) {
     this.world = world;
-    this.dice = world.dice();
+    this.dice = dice;
     this.store = world.simulation().store(ADDRESS);
     this.hasBackup = hasBackup;
   }
@@ -115,6 +109,7 @@ final class StoreFeature implements Feature {
       // Old objects are mostly replaced.
       String key = dice.pick(keys.subList(dice.percent(50) ? keys.size() * 3 / 4 : 0, keys.size()));
       world.count("damaged object");
+      world.count("damaged " + prefix);
       if (dice.percent(50)) {
         world.note("remove " + key);
         store.remove(key);
@@ -157,22 +152,16 @@ final class StoreFeature implements Feature {
     }
   }
 
-  /// Excuses the records that a line calls lost. Returns whether it is such a line.
-  static boolean takeReport(World world, String line) {
-    Matcher lost = LOST.matcher(line);
-    if (!lost.find()) {
-      return false;
+  /// Excuses the records that a line calls lost.
+  static void takeReport(World world, String line) {
+    for (Loss loss : Loss.inStore(line, world.nanos())) {
+      // The later history has swept objects that old disks still refer to.
+      Checks.require(
+          world.counts().containsKey("damaged object")
+              || world.counts().containsKey("put the disks back"),
+          () -> "nothing has damaged the store, but " + line);
+      world.report(loss);
     }
-    // The later history has swept objects that old disks still refer to.
-    World.require(
-        world.counts().containsKey("damaged object")
-            || world.counts().containsKey("put the disks back"),
-        () -> "nothing has damaged the store, but " + line);
-    world.reportLoss(
-        new TopicPartition(lost.group(1), Integer.parseInt(lost.group(2))),
-        Long.parseLong(lost.group(lost.group(5) == null ? 3 : 5)),
-        Long.parseLong(lost.group(4)));
-    return true;
   }
 
   /// A healthy cluster catches up, and has no problem left.

@@ -3,7 +3,6 @@ package io.millrace.scenarios.swarm;
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.SimulatedCluster;
-import io.millrace.broker.fixture.SimulatedLog;
 import io.millrace.broker.fixture.SimulatedProgram;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import io.millrace.client.Client;
@@ -25,7 +24,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// every feature audits the cluster, and a restart must change nothing. The next shift goes on with
 /// whatever is there.
 public final class SwarmRun {
-  private static final long MAX_STEPS = 5_000_000;
+
   private static final String OPERATOR = "operator";
 
   private final World world;
@@ -47,47 +45,25 @@ public final class SwarmRun {
   private final List<SimulatedProgram> programs = new ArrayList<>();
   private @Nullable ClusterNemesis nemesis;
 
-  private SwarmRun(World world) {
+  /// @param hasDeeds false for a run in which the operator does nothing
+  SwarmRun(World world, Set<Features> features, boolean hasDeeds) {
     this.world = world;
-    this.dice = world.dice();
-    List<Feature> features = world.features();
-    features.addAll(
-        List.of(new DamageFeature(world), new RecordsFeature(world), new TopicsFeature(world)));
-    addIf(50, () -> new GroupsFeature(world));
-    addIf(40, () -> new QueuesFeature(world));
-    addIf(30, () -> new SchemasFeature(world));
-    if (dice.percent(85)) {
-      boolean hasBackup = dice.percent(85);
-      features.add(new StoreFeature(world, hasBackup));
-      addIf(hasBackup ? 100 : 0, () -> new BackupFeature(world));
-    }
-    features.add(new NodesFeature(world));
-    addIf(50, () -> new WritePathFeature(world));
-    if (world.simulation().seed() >= MirrorFeature.FIRST_SEED
-        && world.simulation().seed() % 2 == 0) {
-      features.add(new MirrorFeature(world));
-    }
-    if (world.simulation().seed() >= TablesFeature.FIRST_SEED
-        && features.stream().anyMatch(StoreFeature.class::isInstance)) {
-      features.add(new TablesFeature(world));
-    }
+    this.dice = world.dice("run");
     SortedMap<String, SimulatedProgram.Body> bodies =
         new TreeMap<>(Map.of(OPERATOR, this::operate));
-    for (Feature feature : features) {
+    for (Features each : features) {
+      Feature feature = each.create(world, features);
+      world.features().add(feature);
       bodies.putAll(feature.programs());
+      Dice choice = world.dice(each + " deeds");
       feature.deeds().stream()
-          .filter(deed -> dice.percent(deed instanceof Deed.Upheaval ? 50 : 35))
+          .filter(deed -> hasDeeds && choice.percent(deed instanceof Deed.Upheaval ? 50 : 35))
           .forEach(deeds::add);
     }
+    world.note("features " + features);
     programHosts.addAll(bodies.keySet());
     bodies.forEach(
         (host, body) -> programs.add(new SimulatedProgram(world.simulation(), host, body)));
-  }
-
-  private void addIf(int percent, Supplier<Feature> feature) {
-    if (dice.percent(percent)) {
-      world.features().add(feature.get());
-    }
   }
 
   /// Runs seeds, one or a range: `1 5 100-200`. `-Dlog` prints the deeds and the logs.
@@ -104,18 +80,9 @@ public final class SwarmRun {
     return SimulatedSeeds.replayable(
         SwarmTest.class,
         seed,
-        () -> {
-          try (Simulation simulation = new Simulation(seed).limitSteps(MAX_STEPS)) {
-            World world = new World(simulation, bugs);
-            try {
-              return SimulatedLog.listen(world::onLogLine, new SwarmRun(world)::run);
-            } catch (AssertionError | RuntimeException e) {
-              String tasks = SimulatedLog.IS_PRINTED ? simulation.describeTasks() : "";
-              throw new AssertionError(
-                  String.join("\n", e.getMessage(), String.join("\n", world.diary()), tasks), e);
-            }
-          }
-        });
+        () ->
+            World.simulate(
+                seed, bugs, world -> new SwarmRun(world, Features.of(seed), true).run()));
   }
 
   private SimulatedSeeds.Result run() {
@@ -123,9 +90,7 @@ public final class SwarmRun {
     world.start(first);
     world.moveTo(first);
     for (int shift = dice.between(2, 4); shift > 0; shift--) {
-      world.features().forEach(Feature::setUp);
-      work(dice.percent(65));
-      audit();
+      shift(dice.percent(65));
       if (dice.percent(35)) {
         restart();
       }
@@ -140,16 +105,23 @@ public final class SwarmRun {
     Simulation simulation = world.simulation();
     return new SimulatedSeeds.Result(
         simulation.traceHash(),
-        "%d records, %.0f s, %d steps, %s"
+        "%d records, %.0f s, %d steps, %s, %s"
             .formatted(
                 world.ledger().size(),
                 simulation.nanos() / 1e9,
                 simulation.steps(),
-                world.counts()));
+                world.counts(),
+                world.ledger().excuses()));
   }
 
   private <T extends Deed> Optional<T> anyDeed(Class<T> kind) {
     return dice.tryPick(deeds.stream().filter(kind::isInstance).map(kind::cast).toList());
+  }
+
+  void shift(boolean hasFaults) {
+    world.features().forEach(Feature::setUp);
+    work(hasFaults);
+    audit();
   }
 
   private void work(boolean hasFaults) {
@@ -237,7 +209,7 @@ public final class SwarmRun {
   }
 
   /// Heals all faults, ends the programs, and waits until the cluster is whole.
-  private void recover() {
+  void recover() {
     world.note("heal");
     programs.forEach(SimulatedProgram::stop);
     world.features().forEach(Feature::heal);
@@ -257,7 +229,7 @@ public final class SwarmRun {
     world.pass(Duration.ofSeconds(1));
   }
 
-  private void audit() {
+  void audit() {
     world.note("audit");
     world.count("audit");
     world.features().forEach(Feature::audit);

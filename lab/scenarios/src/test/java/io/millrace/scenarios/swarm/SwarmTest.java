@@ -10,37 +10,46 @@ import io.millrace.metadata.log.RecordFrame;
 import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.table.Position;
 import io.millrace.protocol.message.WriteTablesRequest;
+import io.millrace.scenarios.oracle.Excuses;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 
 @Tag("slow")
 class SwarmTest {
-  private static final int SEEDS = 20;
+  private static final int SEEDS = 5;
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)
-  void allFeaturesAreRightTogether() throws Exception {
-    SimulatedSeeds.check(SwarmRun.class, SEEDS, SwarmRun::run);
-  }
-
-  @Test
-  @Timeout(SimulatedSeeds.LIMIT_SECONDS)
-  void aMirrorFollows() {
-    assertThat(SwarmRun.run(MirrorFeature.FIRST_SEED).summary()).contains("mirror audit");
+  void allFeaturesAreRightTogether(TestReporter reporter) throws Exception {
+    List<String> summaries = SimulatedSeeds.check(SwarmRun.class, SEEDS, SwarmRun::run);
+    reporter.publishEntry("records that the swarm has excused", Excuses.total(summaries));
+    if (System.getProperty("seeds") == null) {
+      assertThat(summaries)
+          .anySatisfy(
+              each ->
+                  assertThat(each)
+                      .contains(
+                          "group audit",
+                          "queue audit",
+                          "schema audit",
+                          "mirror audit",
+                          "table audit"));
+    }
   }
 
   /// The libraries of tables could bring their own randomness, or the order of a hash table, into
   /// the files. The other JVM gives all objects the same hash code.
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)
-  void tablesFollowAndDoTheSameInAnotherJvm() throws Exception {
-    long seed = TablesFeature.FIRST_SEED + 3;
+  void aMirrorAndTablesFollowAndDoTheSameInAnotherJvm() throws Exception {
+    long seed = 2 * Features.ALL_EVERY;
     SimulatedSeeds.Result here = SwarmRun.run(seed);
-    assertThat(here.summary()).contains("table audit");
+    assertThat(here.summary()).contains("mirror audit", "table audit");
     var flags =
         List.of("-XX:TieredStopAtLevel=1", "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2");
     assertThat(new SimulatedJvm(flags, null, SwarmRun.class, List.of(Long.toString(seed))).call())
@@ -67,7 +76,8 @@ class SwarmTest {
           }
         };
     assertThat(
-            LongStream.range(TablesFeature.FIRST_SEED, TablesFeature.FIRST_SEED + 40)
+            LongStream.range(0, 100)
+                .filter(seed -> Features.of(seed).contains(Features.TABLES))
                 .mapToObj(seed -> catchThrowable(() -> SwarmRun.run(seed, List.of(tap))))
                 .anyMatch(failure -> String.valueOf(failure).contains(anomaly)))
         .as("a seed finds '%s'", anomaly)

@@ -1,42 +1,37 @@
 package io.millrace.scenarios.swarm;
 
 import io.millrace.client.Client;
-import io.millrace.client.record.StoredRecord;
 import io.millrace.metadata.record.TableRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DescribeTablesResponse.DescribedTable;
+import io.millrace.scenarios.oracle.Checks;
+import io.millrace.scenarios.oracle.Rewind;
+import io.millrace.scenarios.oracle.TableAudit;
+import io.millrace.scenarios.oracle.TopicAudit;
 import io.millrace.scenarios.tables.Libraries;
 import io.millrace.scenarios.tables.StoredTable;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 
-/// The tables of topics. Each has every committed record once, at its partition and offset, and no
-/// aborted one. It keeps its rows whatever happens to the topic.
+/// The tables of topics, which [TableAudit] judges.
 final class TablesFeature implements Feature {
   static {
     Libraries.prepare();
   }
 
-  /// Lower seeds keep their runs, because some of them are tests of mended faults.
-  static final long FIRST_SEED = 950_000;
-
   private final World world;
   private final Dice dice;
 
-  /// The records that each table had at the last audit.
-  private final Map<Uuid, Set<Entry>> audited = new TreeMap<>();
+  private final Map<Uuid, TableAudit> audits = new TreeMap<>();
 
   private boolean mayHaveLostFiles;
 
-  TablesFeature(World world) {
+  TablesFeature(World world, Dice dice) {
     this.world = world;
-    this.dice = world.dice();
+    this.dice = dice;
   }
 
   @Override
@@ -82,18 +77,26 @@ final class TablesFeature implements Feature {
   public void audit() {
     List<DescribedTable> tables = awaitCaughtUp();
     for (DescribedTable described : tables) {
-      TopicAudit.Contents contents =
+      TopicAudit contents =
           described.state().equals("active")
-              ? TopicAudit.Contents.of(world, world.site(), described.topic())
+              ? TopicReader.read(world, world.site(), described.topic())
               : null;
       // Reading has waited for open transactions.
       var _ = contents == null ? tables : awaitCaughtUp();
       TableRecord table = world.image().tables().byId().get(described.tableId());
       if (table != null && !table.isDropped()) {
         StoredTable stored = StoredTable.read(world.simulation(), StoreFeature.ADDRESS, table);
-        Map<Entry, StoredTable.Row> rows = checkRows(table, stored);
+        TableAudit audit =
+            audits.computeIfAbsent(
+                table.id(), _ -> new TableAudit(world.ledger(), table.topicId()));
+        audit.checkRows(stored.rows().stream().map(TablesFeature::rowOf).toList());
+        Checks.require(
+            table.rows() == stored.rows().size(),
+            () ->
+                "table %s counts %d rows, but has %d"
+                    .formatted(table.topic(), table.rows(), stored.rows().size()));
         if (contents != null) {
-          checkComplete(table, rows, contents);
+          audit.checkComplete(contents);
         }
         world.count("table audit");
       }
@@ -133,70 +136,14 @@ final class TablesFeature implements Feature {
             .anyMatch(line -> line.contains("drop table") || line.contains("purge"));
   }
 
-  private Map<Entry, StoredTable.Row> checkRows(TableRecord table, StoredTable stored) {
-    TopicLedger topic = world.ledger().topic(table.topicId());
-    Map<Entry, StoredTable.Row> rows = new HashMap<>();
-    for (StoredTable.Row row : stored.rows()) {
-      Map<?, ?> header =
-          (Map<?, ?>) ((List<?>) Objects.requireNonNull(row.kafka().get("headers"))).getFirst();
-      Entry entry = world.ledger().entry(Integer.parseInt((String) header.get("value")));
-      World.require(
-          entry.key.equals(row.text("key")) && Objects.equals(entry.value(), row.text("value")),
-          () -> "%s is not what was sent as %s".formatted(row, entry));
-      boolean hasLosses = !topic.partition((int) row.number("partition")).reported.isEmpty();
-      StoredTable.Row other = rows.put(entry, row);
-      // A log that has lost a record takes its producer's retry for a new one.
-      World.require(
-          other == null || (hasLosses && !other.kafka().equals(row.kafka())),
-          () -> "%s is in its table twice: %s and %s".formatted(entry, other, row));
-      World.require(
-          !entry.isAborted || hasLosses, () -> entry + " was aborted, but is in its table");
-    }
-    World.require(
-        table.rows() == stored.rows().size(),
-        () ->
-            "table %s counts %d rows, but has %d"
-                .formatted(table.topic(), table.rows(), stored.rows().size()));
-    Set<Entry> before = audited.put(table.id(), new HashSet<>(rows.keySet()));
-    World.require(
-        before == null || rows.keySet().containsAll(before),
-        () -> "table " + table.topic() + " has lost rows");
-    return rows;
-  }
-
-  private void checkComplete(
-      TableRecord table, Map<Entry, StoredTable.Row> rows, TopicAudit.Contents contents) {
-    TopicLedger topic = world.ledger().topic(table.topicId());
-    Set<Entry> present = new HashSet<>();
-    for (StoredRecord<String, String> record : contents.records()) {
-      Entry entry = world.ledger().entry(Entry.idOf(record));
-      present.add(entry);
-      StoredTable.Row row = rows.get(entry);
-      // A replica or the backup may have a record that the leader had removed when it was read.
-      World.require(
-          row == null
-              ? entry.isExcused || isReplaced(entry, rows.keySet())
-              : row.place().equals(record.partition() + "@" + record.offset()),
-          () -> "%s is in its topic, but its table has %s".formatted(entry, row));
-    }
-    rows.forEach(
-        (entry, row) ->
-            World.require(
-                present.contains(entry)
-                    || entry.isExcused
-                    || entry.dueNanos != Entry.NEVER
-                    || topic.mayCompact()
-                    || table.lostOffsets() > 0
-                    || row.number("offset") < contents.ends().get(entry.partition),
-                () -> "%s is in its table, but beyond the end of its topic".formatted(entry)));
-  }
-
-  private static boolean isReplaced(Entry entry, Set<Entry> rows) {
-    return rows.stream()
-        .anyMatch(
-            each ->
-                each.key.equals(entry.key)
-                    && each.partition == entry.partition
-                    && each.offset > entry.offset);
+  private static TableAudit.Row rowOf(StoredTable.Row row) {
+    Map<?, ?> header =
+        (Map<?, ?>) ((List<?>) Objects.requireNonNull(row.kafka().get("headers"))).getFirst();
+    return new TableAudit.Row(
+        Integer.parseInt((String) header.get("value")),
+        row.number("partition"),
+        row.number("offset"),
+        row.text("key"),
+        row.text("value"));
   }
 }

@@ -6,6 +6,8 @@ import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.scenarios.oracle.TopicKind;
+import io.millrace.scenarios.oracle.TopicLedger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +22,9 @@ final class TopicsFeature implements Feature {
   private final Dice dice;
   private int renames;
 
-  TopicsFeature(World world) {
+  TopicsFeature(World world, Dice dice) {
     this.world = world;
-    this.dice = world.dice();
+    this.dice = dice;
   }
 
   @Override
@@ -113,7 +115,7 @@ final class TopicsFeature implements Feature {
     List<TopicLedger> candidates = world.ledger().named(partition.topic());
     for (TopicLedger topic : candidates) {
       TopicLedger.PartitionLedger ledger = topic.partition(partition.partition());
-      ledger.floor = Math.max(ledger.floor, offset);
+      ledger.trimmedTo = Math.max(ledger.trimmedTo, offset);
     }
     world.note("trim " + partition + " before " + offset);
     client.admin().topics().trim(Map.of(partition, offset));
@@ -159,6 +161,7 @@ final class TopicsFeature implements Feature {
       boolean isFree = world.image().topic(topic.name()).isEmpty();
       String name = isFree ? topic.name() : topic.name() + "-" + ++renames;
       world.note("undelete " + topic.name() + " as " + name);
+      world.ledger().topic(topic.id()).mayBeUndeleted = true;
       client.admin().topics().undelete(topic, name);
       world.count("undeleted");
     }

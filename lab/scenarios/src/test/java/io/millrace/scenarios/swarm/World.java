@@ -10,8 +10,12 @@ import io.millrace.client.internal.access.Machinery;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.ops.cluster.ClusterOperations;
-import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.scenarios.oracle.Checks;
+import io.millrace.scenarios.oracle.Ledger;
+import io.millrace.scenarios.oracle.Loss;
+import io.millrace.scenarios.oracle.Rewind;
+import io.millrace.scenarios.oracle.TopicKind;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.io.IOException;
@@ -28,7 +32,6 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -40,35 +43,50 @@ final class World {
   /// A healthy cluster does anything within this time.
   static final Duration LIMIT = Duration.ofMinutes(2);
 
+  private static final long MAX_STEPS = 5_000_000;
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final Simulation simulation;
   private final List<Tap> bugs;
-  private final Dice dice;
+
   private final Ledger ledger;
   private final List<Feature> features = new ArrayList<>();
   private final List<String> diary = new ArrayList<>();
-  private final List<String> warnings = new ArrayList<>();
+
   private final SortedMap<String, Integer> counts = new TreeMap<>();
   private final Set<String> lossReports = new TreeSet<>();
   private @Nullable Site site;
   private int sites;
   private boolean isAttending;
 
-  World(Simulation simulation, List<Tap> bugs) {
+  private World(Simulation simulation, List<Tap> bugs) {
     this.bugs = bugs;
     this.simulation = simulation;
-    this.dice = new Dice(simulation.seed() * 7919 + 21);
+
     this.ledger = new Ledger(simulation::nanos);
+  }
+
+  /// Runs `body` in a new simulation. A failure comes with the account of the run.
+  static <T> T simulate(long seed, List<Tap> bugs, Function<World, T> body) {
+    try (Simulation simulation = new Simulation(seed).limitSteps(MAX_STEPS)) {
+      World world = new World(simulation, bugs);
+      try {
+        return SimulatedLog.listen(world::onLogLine, () -> body.apply(world));
+      } catch (AssertionError | RuntimeException e) {
+        String tasks = SimulatedLog.IS_PRINTED ? simulation.describeTasks() : "";
+        throw new AssertionError(
+            String.join("\n", e.getMessage(), String.join("\n", world.diary()), tasks), e);
+      }
+    }
   }
 
   Simulation simulation() {
     return simulation;
   }
 
-  /// New dice for a feature.
-  Dice dice() {
-    return dice.split();
+  /// Returns the random stream with this name, from its beginning.
+  Dice dice(String name) {
+    return new Dice(simulation.seed(), name);
   }
 
   Ledger ledger() {
@@ -140,7 +158,7 @@ final class World {
 
   /// Creates a topic with the settings of its kind and of all features.
   void create(Client client, String topic, Dice choices) {
-    Map<String, String> settings = TopicKind.of(topic).orElseThrow().settings(choices);
+    Map<String, String> settings = settingsOf(TopicKind.of(topic).orElseThrow(), choices);
     features.forEach(each -> each.configureTopic(topic, settings));
     note("create " + topic + " " + settings);
     try {
@@ -157,6 +175,18 @@ final class World {
         throw e;
       }
     }
+  }
+
+  private static Map<String, String> settingsOf(TopicKind kind, Dice dice) {
+    Map<String, String> settings = new TreeMap<>();
+    settings.put("internal.segment.bytes", dice.any("1500", "4000", "16000", "1000000"));
+    settings.put("min.cleanable.dirty.ratio", "0.01");
+    settings.put("delete.retention.ms", dice.any("1000", "1000", "86400000"));
+    if (kind == TopicKind.KEYED) {
+      settings.put("cleanup.policy", dice.any("compact", "compact", "compact,delete"));
+      settings.put("max.compaction.lag.ms", dice.any("500", "2000", "86400000"));
+    }
+    return settings;
   }
 
   /// Creates a topic unless it exists.
@@ -189,7 +219,7 @@ final class World {
   void await(String what, BooleanSupplier done) {
     long end = nanos() + LIMIT.toNanos();
     for (int round = 1; !done.getAsBoolean(); round++) {
-      require(
+      Checks.require(
           nanos() < end,
           () ->
               "liveness: it takes more than %s until %s".formatted(LIMIT, what)
@@ -268,19 +298,13 @@ final class World {
   }
 
   /// Notes that the product has told the operator of lost records.
-  void reportLoss(TopicPartition partition, long first, long last) {
-    if (lossReports.add("%s %d-%d".formatted(partition, first, last))) {
-      note("reported as lost: %s, offsets %d to %d".formatted(partition, first, last));
+  void report(Loss loss) {
+    String range = "%s, offsets %d to %d".formatted(loss.partition(), loss.first(), loss.last());
+    if (lossReports.add(range)) {
+      note("reported as lost: " + range);
       count("reported loss");
     }
-    ledger
-        .named(partition.topic())
-        .forEach(topic -> topic.partition(partition.partition()).report(first, last));
-  }
-
-  /// Whether the product has reported lost records in a topic, such as that of a coordinator.
-  boolean hasReportedLoss(String topic) {
-    return lossReports.stream().anyMatch(report -> report.startsWith(topic + "-"));
+    ledger.report(loss);
   }
 
   /// Adds a line to the account of the run, which a failure prints.
@@ -305,23 +329,12 @@ final class World {
     return counts;
   }
 
-  void onLogLine(Level level, String message, @Nullable Throwable cause) {
+  private void onLogLine(Level level, String message, @Nullable Throwable cause) {
     if (level != Level.INFO) {
-      warnings.add(message);
+      features.forEach(each -> each.onWarning(message));
     }
     if (SimulatedLog.IS_PRINTED) {
       System.out.printf("%8.3f   %s%n", nanos() / 1e9, SimulatedLog.format(level, message, cause));
-    }
-  }
-
-  /// The warnings and errors that nodes have logged.
-  List<String> warnings() {
-    return warnings;
-  }
-
-  static void require(boolean holds, Supplier<String> failure) {
-    if (!holds) {
-      throw new AssertionError(failure.get());
     }
   }
 }

@@ -9,9 +9,9 @@ final class WritePathFeature implements Feature {
   private final World world;
   private final Dice dice;
 
-  WritePathFeature(World world) {
+  WritePathFeature(World world, Dice dice) {
     this.world = world;
-    this.dice = world.dice();
+    this.dice = dice;
   }
 
   @Override

@@ -1,7 +1,8 @@
-package io.millrace.scenarios.swarm;
+package io.millrace.scenarios.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,14 +40,14 @@ final class LostMarkerAuditTest {
     var _ = write(23, new ArrayList<>());
     ledger.noteMarkers(transaction);
     var _ = write(25, new ArrayList<>());
-    topic.partition(partition).report(first, last);
+    topic.report(new Loss(new TopicPartition("keyed0", partition), first, last, 0));
     assertThat(topic.mayHaveLostMarker(transaction.getFirst())).isEqualTo(isExcused);
   }
 
   @Test
   void aRecordWithoutATransactionHasNoMarker() {
     Entry entry = write(20, new ArrayList<>());
-    topic.partition(0).report(21, 30);
+    topic.report(new Loss(new TopicPartition("keyed0", 0), 21, 30, 0));
     assertThat(topic.mayHaveLostMarker(entry)).isFalse();
   }
 }

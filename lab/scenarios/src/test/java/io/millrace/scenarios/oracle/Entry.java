@@ -1,4 +1,4 @@
-package io.millrace.scenarios.swarm;
+package io.millrace.scenarios.oracle;
 
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
@@ -10,19 +10,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A record that a client has sent, and what is known of its fate.
-final class Entry {
+public final class Entry {
   /// The time of something that has not happened.
-  static final long NEVER = Long.MAX_VALUE;
+  public static final long NEVER = Long.MAX_VALUE;
 
-  /// The most that one offset takes in a log, with the header of its batch.
+  /// The most that one record takes in a log, with the header of its batch and a marker.
   static final int MAX_BYTES = 300;
 
   private static final String HEADER = "id";
 
-  final int id;
+  public final int id;
   final String key;
   final boolean isTombstone;
   final long timestampMs;
+  final long sentNanos;
 
   /// The records of its transaction, or only itself.
   final List<Entry> together;
@@ -39,25 +40,39 @@ final class Entry {
   /// When the cluster acknowledged or showed it. From then on it has to be readable.
   long dueNanos = NEVER;
 
-  boolean isTransactional;
+  public boolean isTransactional;
 
   /// The records from this id on were sent after the marker of its transaction was written.
   int firstIdAfterMarker = Integer.MAX_VALUE;
 
   /// Whether its transaction is known to be aborted.
-  boolean isAborted;
+  public boolean isAborted;
 
-  /// Whether its absence is explained for good.
-  boolean isExcused;
+  /// Why it may be absent from now on, whatever the settings become.
+  @Nullable Excuse excuse;
+
+  /// Why a restore has lacked it. Unlike a rule of the topic, that may leave earlier values of its
+  /// key.
+  @Nullable Excuse gap;
+
+  /// Whether a rewind has released the cluster from its acknowledgement.
+  boolean isReleased;
 
   /// Whether it belongs to a history that was given up with the disks, so that its offset is free.
   boolean isAbandoned;
 
-  Entry(int id, String key, boolean isTombstone, long timestampMs, List<Entry> together) {
+  Entry(
+      int id,
+      String key,
+      boolean isTombstone,
+      long timestampMs,
+      long sentNanos,
+      List<Entry> together) {
     this.id = id;
     this.key = key;
     this.isTombstone = isTombstone;
     this.timestampMs = timestampMs;
+    this.sentNanos = sentNanos;
     this.together = together;
   }
 
@@ -65,19 +80,19 @@ final class Entry {
     return isTombstone ? null : "%-100d".formatted(id);
   }
 
-  NewRecord<String, String> toRecord() {
+  public NewRecord<String, String> toRecord() {
     return NewRecord.<String, String>of(key, value())
         .withHeader(HEADER, Integer.toString(id))
         .withTime(Instant.ofEpochMilli(timestampMs));
   }
 
-  static int idOf(StoredRecord<?, ?> record) {
+  public static int idOf(StoredRecord<?, ?> record) {
     return Integer.parseInt(Objects.requireNonNull(record.header(HEADER)));
   }
 
   /// The id is in the first header.
   static int idOf(RecordCursor record) {
-    World.require(record.nextHeader(), () -> "a record has no id");
+    Checks.require(record.nextHeader(), () -> "a record has no id");
     return Integer.parseInt(StandardCharsets.UTF_8.decode(record.headerValue()).toString());
   }
 

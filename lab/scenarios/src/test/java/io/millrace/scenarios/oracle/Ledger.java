@@ -1,4 +1,4 @@
-package io.millrace.scenarios.swarm;
+package io.millrace.scenarios.oracle;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.client.record.Receipt;
@@ -15,46 +15,91 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// The oracle's memory: every record that was sent, and every topic that the metadata have shown.
 /// [TopicAudit] judges what a cluster serves by it.
-final class Ledger {
+public final class Ledger {
   private final LongSupplier nanos;
   private final List<Entry> entries = new ArrayList<>();
   private final SortedMap<Uuid, TopicLedger> topics = new TreeMap<>();
+  private final Excuses excuses = new Excuses();
+
+  /// The reported losses of topics whose records are not in the ledger.
+  private final List<Loss> otherLosses = new ArrayList<>();
+
   private ClusterImage watched = ClusterImage.EMPTY;
   private boolean isRewinding;
 
-  Ledger(LongSupplier nanos) {
+  public Ledger(LongSupplier nanos) {
     this.nanos = nanos;
   }
 
-  Collection<TopicLedger> topics() {
+  long nanos() {
+    return nanos.getAsLong();
+  }
+
+  public Excuses excuses() {
+    return excuses;
+  }
+
+  /// Takes a report for the topic that has its name now, or else for those that had it.
+  public void report(Loss loss) {
+    String name = loss.partition().topic();
+    List<TopicLedger> live =
+        named(name).stream()
+            .filter(each -> each.name.equals(name) && each.deletedNanos == Entry.NEVER)
+            .toList();
+    (live.isEmpty() ? named(name) : live).forEach(topic -> topic.report(loss));
+    if (TopicKind.of(name).isEmpty()) {
+      otherLosses.add(loss);
+    }
+  }
+
+  /// The offsets of a span that are reported as lost, in a topic of one partition that brokers
+  /// write.
+  LongStream lostOffsets(String topic, Span span) {
+    return otherLosses.stream()
+        .filter(each -> each.partition().topic().equals(topic) && !each.isOnlyOfTransactions())
+        .flatMapToLong(each -> each.within(span));
+  }
+
+  boolean mayBeLost(String topic, Span span) {
+    return lostOffsets(topic, span).findAny().isPresent();
+  }
+
+  /// Returns the ledger of a topic, which may be new.
+  TopicLedger open(Uuid id, String name) {
+    TopicLedger topic = topics.computeIfAbsent(id, _ -> new TopicLedger(id, name));
+    topic.name = name;
+    topic.names.add(name);
+    return topic;
+  }
+
+  public Collection<TopicLedger> topics() {
     return topics.values();
   }
 
-  TopicLedger topic(Uuid id) {
+  public TopicLedger topic(Uuid id) {
     return Objects.requireNonNull(topics.get(id), () -> "no topic has had the id " + id);
   }
 
   /// The topics that have, or once had, a name.
-  List<TopicLedger> named(String name) {
+  public List<TopicLedger> named(String name) {
     return topics.values().stream().filter(each -> each.names.contains(name)).toList();
   }
 
-  Entry entry(int id) {
+  public Entry entry(int id) {
     return entries.get(id);
   }
 
-  int size() {
+  public int size() {
     return entries.size();
   }
 
@@ -62,9 +107,11 @@ final class Ledger {
   ///
   /// @param key null for one of its own
   /// @param together the records of its transaction, which it joins
-  Entry add(@Nullable String key, boolean isTombstone, long timestampMs, List<Entry> together) {
+  public Entry add(
+      @Nullable String key, boolean isTombstone, long timestampMs, List<Entry> together) {
     int id = entries.size();
-    Entry entry = new Entry(id, key == null ? "r" + id : key, isTombstone, timestampMs, together);
+    Entry entry =
+        new Entry(id, key == null ? "r" + id : key, isTombstone, timestampMs, nanos(), together);
     entries.add(entry);
     together.add(entry);
     return entry;
@@ -72,7 +119,7 @@ final class Ledger {
 
   /// Learns from a client's requests which topic a record goes to. Its name does not tell, since
   /// topics are deleted and created again.
-  Tap tap() {
+  public Tap tap() {
     return exchange -> {
       if (exchange.request() instanceof ProduceRequest request) {
         for (var topic : request.topicData()) {
@@ -112,25 +159,45 @@ final class Ledger {
   }
 
   /// Notes the acknowledgement of a record, or of its transaction.
-  void acknowledge(Entry entry, Receipt receipt) {
-    TopicLedger topic = Objects.requireNonNull(entry.topic);
-    // A leader that does not know of the deletion yet acknowledges records that no topic keeps.
-    boolean isCertain =
-        !entry.isByName || named(topic.name).stream().noneMatch(each -> each.mayBeDeleted);
-    if (topic.deletedNanos == Entry.NEVER && isCertain) {
-      topic.place(entry, receipt.partition(), receipt.offset());
-      entry.dueNanos = nanos.getAsLong();
+  public void acknowledge(Entry entry, Receipt receipt) {
+    locate(entry, receipt);
+    if (isInItsTopic(entry)) {
+      entry.dueNanos = nanos();
     }
   }
 
+  /// Notes the offset of a record, whose transaction may still be aborted.
+  public void locate(Entry entry, Receipt receipt) {
+    if (isInItsTopic(entry)) {
+      Objects.requireNonNull(entry.topic).place(entry, receipt.partition(), receipt.offset());
+    }
+  }
+
+  /// A leader that does not know of a deletion yet acknowledges records that no topic keeps.
+  private boolean isInItsTopic(Entry entry) {
+    TopicLedger topic = Objects.requireNonNull(entry.topic);
+    return topic.deletedNanos == Entry.NEVER
+        && (!entry.isByName || named(topic.name).stream().noneMatch(each -> each.mayBeDeleted));
+  }
+
+  /// Judges all topics of a cluster. From now on only its present settings excuse a record.
+  public void settle(List<TopicAudit> audits, Metadata site) {
+    audits.forEach(TopicAudit::takePromises);
+    audits.forEach(TopicAudit::settle);
+    topics.values().stream()
+        .filter(each -> each.deletedNanos == Entry.NEVER)
+        .forEach(TopicLedger::forgetSettings);
+    applySettings(site);
+  }
+
   /// Notes that the transactions of these records have their markers by now.
-  void noteMarkers(Collection<Entry> ended) {
+  public void noteMarkers(Collection<Entry> ended) {
     ended.forEach(each -> each.firstIdAfterMarker = Math.min(each.firstIdAfterMarker, size()));
   }
 
   /// Follows the metadata. Called after every step.
   @SuppressWarnings("ReferenceEquality")
-  void watch(Site site) {
+  public void watch(Metadata site) {
     ClusterImage image = site.image();
     if (image == watched || image.offset() < 0 || isRewinding) {
       return;
@@ -138,7 +205,7 @@ final class Ledger {
     watched = image;
     for (TopicLedger topic : topics.values()) {
       if (topic.deletedNanos == Entry.NEVER && image.topic(topic.id).isEmpty()) {
-        World.require(topic.mayBeDeleted, () -> "topic " + topic + " has vanished");
+        Checks.require(topic.mayBeDeleted, () -> "topic " + topic + " has vanished");
         topic.deletedNanos = nanos.getAsLong();
       }
       topic.mayBePurged |= !image.topics().isKept(topic.id);
@@ -147,50 +214,32 @@ final class Ledger {
   }
 
   /// Notes the settings that are in force now.
-  void applySettings(Site site) {
+  public void applySettings(Metadata site) {
     ClusterImage image = site.image();
     for (Topic each : image.topics().all()) {
       if (TopicKind.of(each.name()).isPresent()) {
         boolean isNew = !topics.containsKey(each.id());
-        TopicLedger topic =
-            topics.computeIfAbsent(each.id(), id -> new TopicLedger(id, each.name()));
+        TopicLedger topic = open(each.id(), each.name());
         if (isNew || topic.deletedNanos != Entry.NEVER) {
           topic.bornNanos = nanos.getAsLong();
           topic.deletedNanos = Entry.NEVER;
         }
-        topic.name = each.name();
-        topic.names.add(each.name());
+
         site.configs(image, each.name())
             .forEach(config -> topic.apply(config, each, image.archive()));
       }
     }
   }
 
-  /// Excuses the records that compaction may have replaced after a time. A restore to that time has
-  /// neither them nor their successors.
-  void excuseSuperseded(long horizonNanos) {
-    for (TopicLedger topic : topics.values()) {
-      Set<String> laterKeys = new HashSet<>();
-      topic.entries.stream()
-          .filter(each -> each.dueNanos >= horizonNanos)
-          .forEach(each -> laterKeys.add(each.key));
-      topic.entries.forEach(each -> each.isExcused |= laterKeys.contains(each.key));
-    }
-  }
-
   /// Stops following the metadata until [#rewind].
-  void suspend() {
+  public void suspend() {
     isRewinding = true;
   }
 
   /// Releases the cluster from what it has promised after the time of a rewind.
-  void rewind(Rewind rewind, Site site) {
+  public void rewind(Rewind rewind, Metadata site) {
     long now = nanos.getAsLong();
-    for (Entry entry : entries) {
-      boolean isKept = entry.dueNanos < rewind.nanos();
-      entry.isAbandoned |= !isKept && !rewind.isRestore();
-      entry.dueNanos = isKept ? now : Entry.NEVER;
-    }
+    release(rewind);
     for (TopicLedger topic : topics.values()) {
       topic
           .partitions()
@@ -204,5 +253,24 @@ final class Ledger {
     }
     isRewinding = false;
     watch(site);
+  }
+
+  void release(Rewind rewind) {
+    for (TopicLedger topic : topics.values()) {
+      topic.entries.stream()
+          .filter(each -> each.topic == topic)
+          .forEach(
+              each ->
+                  rewind
+                      .notes()
+                      .excuse(topic, each, rewind.nanos())
+                      .ifPresent(gap -> each.gap = gap));
+    }
+    for (Entry entry : entries) {
+      boolean isKept = entry.dueNanos < rewind.nanos();
+      entry.isAbandoned |= !isKept && !rewind.isRestore();
+      entry.isReleased |= !isKept && entry.dueNanos != Entry.NEVER;
+      entry.dueNanos = isKept ? nanos() : Entry.NEVER;
+    }
   }
 }

@@ -1,0 +1,420 @@
+package io.millrace.scenarios.oracle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.protocol.Uuid;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Each [Excuse] has histories in which it covers one record. A bug is planted right beside that
+/// record, at the next offset, key or group, and the audit must find it.
+final class ExcusesTest {
+  private static final String LOST = "is lost, and nothing has reported that";
+  private static final String BACK = "has gone back";
+  private static final String WAITS = "the queue owes";
+
+  /// @param audit the audit that counts the excuse
+  /// @param anomaly what that audit says of the bug
+  private record Case(String audit, String anomaly, Script script) {}
+
+  private interface Script {
+    void run(SmallHistory history, boolean hasBug);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void coversItsRecordButNotTheBugBesideIt(Excuse excuse) {
+    for (Case each : casesOf(excuse)) {
+      SmallHistory right = newHistory();
+      each.script.run(right, false);
+      assertThat(right.ledger.excuses().toString())
+          .containsPattern(each.audit + "." + excuse + "=1[,}]");
+      assertThatThrownBy(() -> each.script.run(newHistory(), true))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageContaining(each.anomaly);
+    }
+  }
+
+  private static SmallHistory newHistory() {
+    SmallHistory history = new SmallHistory();
+    history.write("a", "b", "c");
+    return history;
+  }
+
+  private static List<Case> casesOf(Excuse excuse) {
+    return switch (excuse) {
+      case TRIM -> firstIsRemoved(history -> history.topic.partition(0).trimmedTo = 1);
+      case END_OF_TIERING ->
+          firstIsRemoved(
+              history -> {
+                history.topic.applyTiering(0, true, true, 1);
+                history.topic.applyTiering(0, false, true, 1);
+              });
+      case RETENTION_TIME -> firstIsRemoved(history -> history.set("retention.ms", "2000"));
+      case RETENTION_SIZE -> firstIsRemoved(history -> history.set("retention.bytes", "2100"));
+      case COMPACTION ->
+          firstIsRemoved(
+              history -> {
+                history.set("cleanup.policy", "compact");
+                history.write("a");
+              });
+      case REMOVED_SUCCESSOR ->
+          List.of(
+              new Case(
+                  "topic",
+                  LOST,
+                  (history, hasBug) -> {
+                    loseTombstone(history);
+                    history.without(hasBug ? 1 : 0, 3).settle();
+                  }),
+              new Case(
+                  "mirror",
+                  "the mirror lacks",
+                  (history, hasBug) -> {
+                    loseTombstone(history);
+                    MirrorAudit.check(history.without(3), history.recordsWithout(hasBug ? 1 : 0));
+                  }));
+      case EXPIRED_TOMBSTONE ->
+          List.of(
+              new Case(
+                  "topic",
+                  LOST,
+                  (history, hasBug) -> {
+                    history.set("cleanup.policy", "compact");
+                    history.set("delete.retention.ms", "2000");
+                    history.write("-d", "-e");
+                    history.without(hasBug ? 4 : 3).settle();
+                  }));
+      case REPORTED_LOSS ->
+          Stream.concat(
+                  firstIsMissed(history -> history.reportLost("keyed0", 0)),
+                  Stream.of(
+                      new Case(
+                          "queue",
+                          WAITS,
+                          (history, hasBug) -> {
+                            history.reportLost("keyed0", 0);
+                            QueueAudit queue = new QueueAudit(history.ledger);
+                            queue.onFinishing(history.at(2));
+                            queue.onFinishing(history.at(hasBug ? 0 : 1));
+                            requireNone(queue.settleJobs(history.without(0), Map.of()));
+                          })))
+              .toList();
+      case LOST_MARKER ->
+          List.of(
+              lostMarker("topic", LOST, false, history -> history.without(500).settle()),
+              lostMarker("topic", "was aborted", true, history -> history.without().settle()),
+              lostMarker(
+                  "mirror",
+                  "was aborted",
+                  true,
+                  history -> MirrorAudit.check(history.without(500), history.recordsWithout())),
+              lostMarker(
+                  "table",
+                  "was aborted",
+                  true,
+                  history -> table(history).checkRows(List.of(history.row(500, 500)))));
+      case AFTER_REWIND ->
+          List.of(
+              new Case(
+                  "topic",
+                  LOST,
+                  (history, hasBug) -> {
+                    history.ledger.release(history.restoreBefore(2, 2));
+                    history.without(hasBug ? 1 : 2, 2).settle();
+                  }));
+      case NOT_UPLOADED ->
+          List.of(
+              new Case(
+                  "topic",
+                  LOST,
+                  (history, hasBug) -> {
+                    history.ledger.release(
+                        history.restoreBefore(
+                            2, 1, "Topic 'keyed0' has only the records that were uploaded"));
+                    history.without(hasBug ? 0 : 1, 1, 2).settle();
+                  }));
+      case COMPACTED_BEFORE_RESTORE ->
+          List.of(
+              new Case(
+                  "topic",
+                  LOST,
+                  (history, hasBug) -> restoreCompacted(history, "keyed0", hasBug ? 1 : 0)),
+              new Case(
+                  "topic",
+                  LOST,
+                  (history, hasBug) -> restoreCompacted(history, hasBug ? "keyed1" : "keyed0", 0)));
+      case RETRY_AFTER_LOSS ->
+          List.of(
+              new Case(
+                  "table",
+                  "twice",
+                  (history, hasBug) -> {
+                    history.reportLost("keyed0", 0);
+                    table(history)
+                        .checkRows(List.of(history.row(2, hasBug ? 1 : 0), history.row(2, 2)));
+                  }));
+      case LOST_COMMIT ->
+          List.of(
+              new Case(
+                  "group",
+                  BACK,
+                  (history, hasBug) -> {
+                    GroupAudit groups = groupAtOffset2(history);
+                    history.reportLost(GroupAudit.TOPIC, hasBug ? 10 : 11);
+                    check(groups, history, 1);
+                  }));
+      case RESET_BY_RESTORE ->
+          List.of(
+              new Case(
+                  "group",
+                  BACK,
+                  (history, hasBug) -> {
+                    GroupAudit groups = groupAtOffset2(history);
+                    history.write("d", "e");
+                    groups.onRewind(
+                        history.restoreBefore(
+                            4,
+                            4,
+                            "Group '%s' reads topic 'keyed0' from its start"
+                                .formatted(hasBug ? "other" : "g")));
+                    check(groups, history, 1);
+                  }));
+      case NAMESAKE ->
+          List.of(
+              new Case(
+                  "group",
+                  "has not processed",
+                  (history, hasBug) -> {
+                    long end = history.ledger.open(new Uuid(2, 2), "keyed0").maxEnd(0);
+                    history.write("d", "e", "f");
+                    check(groupThatSkips(history, hasBug ? end : end - 1), history, end + 1);
+                  }));
+      case LOST_SCHEMA ->
+          List.of(
+              new Case(
+                  "schema",
+                  "now gives 404",
+                  (history, hasBug) -> firstSchemaIsLost(history).check(hasBug ? 1 : 0, "404")),
+              new Case(
+                  "schema",
+                  "now gives 200",
+                  (history, hasBug) ->
+                      firstSchemaIsLost(history).check(0, hasBug ? "200 s1" : "404")),
+              new Case(
+                  "schema",
+                  "a restart has removed",
+                  (history, hasBug) ->
+                      firstSchemaIsLost(history)
+                          .checkRestart(List.of("s0", "s1"), hasBug ? List.of() : List.of("s1"))));
+      case BEFORE_QUEUE_START ->
+          List.of(
+              new Case(
+                  "queue", WAITS, (history, hasBug) -> skipJobs(history, hasBug ? 3 : 2, -1, 0)));
+      case NAMED_BY_QUEUE ->
+          List.of(
+              new Case(
+                  "queue", WAITS, (history, hasBug) -> skipJobs(history, hasBug ? 4 : 3, 3, 0)));
+      case COUNTED_BY_QUEUE ->
+          List.of(
+              new Case(
+                  "queue", WAITS, (history, hasBug) -> skipJobs(history, 4, 3, hasBug ? 1 : 2)));
+      case LOST_REJECTION ->
+          List.of(
+              new Case(
+                  "queue",
+                  WAITS,
+                  (history, hasBug) -> {
+                    QueueAudit queue = queueThatRejects(history, 1);
+                    history.reportLost(QueueAudit.STATE, hasBug ? 9 : 10);
+                    queue.onFinishing(history.at(0));
+                    requireNone(queue.settleLetters(history.without(), List.of(), Map.of()));
+                  }));
+      case LOST_DEAD_LETTER ->
+          List.of(
+              new Case(
+                  "queue",
+                  WAITS,
+                  (history, hasBug) -> {
+                    QueueAudit queue = queueThatRejects(history, hasBug ? 2 : 1);
+                    history.reportLost(QueueAudit.LETTERS, 0);
+                    requireNone(queue.settleLetters(history.without(), List.of(), Map.of()));
+                  }));
+    };
+  }
+
+  /// The readers of a topic may miss its first record after `cause`. With the bug they miss the
+  /// second.
+  private static Stream<Case> firstIsMissed(Consumer<SmallHistory> cause) {
+    return Stream.of(
+        new Case(
+            "topic",
+            LOST,
+            (history, hasBug) -> {
+              cause.accept(history);
+              history.without(0, hasBug ? 1 : 0).settle();
+            }),
+        new Case(
+            "mirror",
+            "the mirror lacks",
+            (history, hasBug) -> {
+              cause.accept(history);
+              MirrorAudit.check(history.without(), history.recordsWithout(0, hasBug ? 1 : 0));
+            }),
+        new Case(
+            "group",
+            "has not processed",
+            (history, hasBug) -> {
+              cause.accept(history);
+              history.without().settle();
+              check(groupThatSkips(history, hasBug ? 1 : 0), history, 3);
+            }));
+  }
+
+  /// The same for a rule of the topic, which excuses a table too.
+  private static List<Case> firstIsRemoved(Consumer<SmallHistory> rule) {
+    Case ofTable =
+        new Case(
+            "table",
+            "but its table has null",
+            (history, hasBug) -> {
+              rule.accept(history);
+              TableAudit table = table(history);
+              table.checkRows(
+                  history.recordsWithout(0, hasBug ? 1 : 0).stream()
+                      .map(each -> history.row(each.offset(), each.offset()))
+                      .toList());
+              table.checkComplete(history.without());
+            });
+    return Stream.concat(firstIsMissed(rule), Stream.of(ofTable)).toList();
+  }
+
+  /// The transaction at offset 500 has the wrong outcome. With the bug, only the offsets 0, 499 and
+  /// 503 are lost.
+  private static Case lostMarker(
+      String audit, String anomaly, boolean isAborted, Consumer<SmallHistory> check) {
+    return new Case(
+        audit,
+        anomaly,
+        (history, hasBug) -> {
+          history.transact(500, isAborted);
+          LongStream.of(0, 499, hasBug ? 503 : 501)
+              .forEach(each -> history.reportLost("keyed0", each));
+          check.accept(history);
+        });
+  }
+
+  private static void loseTombstone(SmallHistory history) {
+    history.set("cleanup.policy", "compact");
+    history.write("-a");
+    history.reportLost("keyed0", 3);
+  }
+
+  private static void restoreCompacted(SmallHistory history, String named, long missing) {
+    history.set("cleanup.policy", "compact");
+    history.write("a");
+    history.ledger.release(
+        history.restoreBefore(3, 3, "Topic '%s' may lack records".formatted(named)));
+    history.without(missing, 3).settle();
+  }
+
+  private static TableAudit table(SmallHistory history) {
+    return new TableAudit(history.ledger, history.topic.id);
+  }
+
+  private static GroupAudit groupThatSkips(SmallHistory history, long offset) {
+    GroupAudit groups = new GroupAudit(history.ledger);
+    history.recordsWithout(offset).forEach(each -> groups.onProcessed("g", Entry.idOf(each)));
+    return groups;
+  }
+
+  /// Its two commits are at the offsets 10 and 11 of the coordinator's log.
+  private static GroupAudit groupAtOffset2(SmallHistory history) {
+    GroupAudit groups = groupThatSkips(history, -1);
+    for (long offset : List.of(10L, 11L)) {
+      groups.onAcknowledged(
+          groups.onCommit(position(history), Span.open(history.ledger.nanos(), offset)),
+          offset + 1);
+      history.pass(1);
+    }
+    check(groups, history, 2);
+    return groups;
+  }
+
+  private static GroupAudit.Position position(SmallHistory history) {
+    return new GroupAudit.Position("g", history.topic.id, 0);
+  }
+
+  private static void check(GroupAudit groups, SmallHistory history, long offset) {
+    groups.check(Map.of(position(history), offset), Span.open(history.ledger.nanos(), 12));
+  }
+
+  private static SchemaAudit firstSchemaIsLost(SmallHistory history) {
+    SchemaAudit schemas = new SchemaAudit(history.ledger);
+    for (int id = 0; id < 2; id++) {
+      schemas.onRequest("s" + id, Span.open(0, id));
+      schemas.onRegistered("s" + id, id, id + 1);
+    }
+    history.reportLost(SchemaAudit.TOPIC, 0);
+    return schemas;
+  }
+
+  /// A group begins before offset 3 is sent, and a trim makes it skip the jobs from 2 to `last`.
+  private static void skipJobs(SmallHistory history, long last, long named, long counted) {
+    QueueAudit queue = new QueueAudit(history.ledger);
+    queue.onStarted(history.topic.id);
+    history.write("d", "e");
+    history.topic.partition(0).trimmedTo = 5;
+    LongStream.range(0, 5)
+        .filter(each -> each < 2 || each > last)
+        .forEach(each -> queue.onFinishing(history.at(each)));
+    queue.onWarning(
+        "1 offsets of keyed0-0 from %d to %d were deleted before share group g had them"
+            .formatted(named, named));
+    requireNone(queue.settleJobs(history.without(0, 1, 2, 3, 4), Map.of(0, counted)));
+  }
+
+  /// The rejections are stored from offset 10 on.
+  private static QueueAudit queueThatRejects(SmallHistory history, int jobs) {
+    QueueAudit queue = new QueueAudit(history.ledger);
+    LongStream.range(0, jobs)
+        .forEach(each -> queue.onRejected(history.at(each), Span.open(0, 10), Span.open(0, 0)));
+    return queue;
+  }
+
+  private static void requireNone(List<Entry> waiting) {
+    assertThat(waiting).as(WAITS).isEmpty();
+  }
+
+  @Test
+  void aReportDoesNotExcuseALaterRecordAtThatOffset() {
+    SmallHistory history = newHistory();
+    history.reportLost("keyed0", 3);
+    history.pass(1);
+    history.write("d", "e");
+    assertThatThrownBy(history.without(3)::settle).hasMessageContaining(LOST);
+  }
+
+  @Test
+  void noLossExcusesASchemaIdThatIsGivenTwice() {
+    SchemaAudit schemas = firstSchemaIsLost(newHistory());
+    schemas.onRequest("s2", Span.open(0, 2));
+    assertThatThrownBy(() -> schemas.onRegistered("s2", 0, 3)).hasMessageContaining("given twice");
+  }
+
+  @Test
+  void theCountsOfRunsAddUp() {
+    assertThat(
+            Excuses.total(
+                List.of(
+                    "excused {topic.TRIM=2}", "{audit=3}, excused {group.TRIM=1, topic.TRIM=5}")))
+        .containsIgnoringWhitespaces("TRIM {group=1, topic=7}", "NAMESAKE 0");
+  }
+}

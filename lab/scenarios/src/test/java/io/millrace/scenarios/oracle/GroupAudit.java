@@ -1,0 +1,183 @@
+package io.millrace.scenarios.oracle;
+
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Judges consumer groups. A group is never ahead of what it has processed, and keeps its offsets.
+public final class GroupAudit {
+  public static final String TOPIC = "__consumer_offsets";
+  private static final String NAME = "group";
+
+  private final Ledger ledger;
+
+  /// When each group has first processed each record, by the record's id.
+  private final Map<String, Map<Integer, Long>> processed = new TreeMap<>();
+
+  /// The offsets at each audit, by its time.
+  private final TreeMap<Long, Map<Position, Long>> audited = new TreeMap<>();
+
+  private final List<Commit> commits = new ArrayList<>();
+  private RestoreNotes notes = RestoreNotes.NONE;
+
+  /// The part of the coordinator's log that was written since the last audit or restore.
+  private Span recent = Span.open(0, 0);
+
+  public record Position(String group, Uuid topicId, int partition) {}
+
+  /// An attempt to commit an offset.
+  public static final class Commit {
+    private final Position position;
+    private Span span;
+    private long acknowledgedNanos = Entry.NEVER;
+
+    private Commit(Position position, Span span) {
+      this.position = position;
+      this.span = span;
+    }
+  }
+
+  public GroupAudit(Ledger ledger) {
+    this.ledger = ledger;
+  }
+
+  public void onProcessed(String group, int id) {
+    processed.computeIfAbsent(group, _ -> new HashMap<>()).putIfAbsent(id, ledger.nanos());
+  }
+
+  public Commit onCommit(Position position, Span span) {
+    commits.add(new Commit(position, span));
+    return commits.getLast();
+  }
+
+  /// @param logEnd the end of the coordinator's log now
+  public void onAcknowledged(Commit commit, long logEnd) {
+    commit.span = commit.span.until(logEnd);
+    commit.acknowledgedNanos = ledger.nanos();
+  }
+
+  /// @param next the offsets that the coordinator's log has not reached yet
+  public void check(Map<Position, Long> offsets, Span next) {
+    offsets.forEach(this::checkProcessed);
+    Map<Position, Long> before = audited.isEmpty() ? Map.of() : audited.lastEntry().getValue();
+    // An undelete and a restore write the offsets of their topics again.
+    Stream.concat(before.keySet().stream(), offsets.keySet().stream())
+        .distinct()
+        .filter(
+            each -> ledger.topic(each.topicId).mayBeUndeleted || !notes.equals(RestoreNotes.NONE))
+        .filter(each -> ledger.topic(each.topicId).bornNanos >= recent.nanos())
+        .forEach(each -> commits.add(new Commit(each, recent)));
+    commits.stream()
+        .filter(each -> each.span.nanos() >= recent.nanos())
+        .forEach(each -> each.span = each.span.until(next.from()));
+    // A member that was removed may commit older offsets, so only the audited ones are certain.
+    before.forEach(
+        (position, offset) -> checkKept(position, offset, offsets.getOrDefault(position, -1L)));
+    audited.put(ledger.nanos(), offsets);
+    notes = RestoreNotes.NONE;
+    recent = next;
+  }
+
+  /// Like [#check], after a restart without members. It must change no offset at all.
+  public void checkRestart(Map<Position, Long> before, Map<Position, Long> after, Span next) {
+    Stream.concat(before.keySet().stream(), after.keySet().stream())
+        .forEach(
+            each ->
+                Checks.require(
+                    Objects.equals(before.get(each), after.get(each))
+                        || mayHaveLostLastCommit(each),
+                    () ->
+                        "a restart has changed %s from %s to %s"
+                            .formatted(each, before.get(each), after.get(each))));
+    check(after, next);
+  }
+
+  private void checkProcessed(Position position, long offset) {
+    TopicLedger topic = ledger.topic(position.topicId);
+    Map<Integer, Long> own = processed.getOrDefault(position.group, Map.of());
+    long namesakeEnd =
+        namesakes(topic).mapToLong(each -> each.maxEnd(position.partition)).max().orElse(0);
+    for (Entry entry : topic.due(position.partition, 0, offset)) {
+      if (!own.containsKey(entry.id)) {
+        ledger
+            .excuses()
+            .require(
+                NAME,
+                entry.id,
+                topic
+                    .knownExcuse(entry)
+                    .or(
+                        () ->
+                            entry.offset < namesakeEnd
+                                ? Optional.of(Excuse.NAMESAKE)
+                                : Optional.empty()),
+                () ->
+                    "%s is at offset %d, but has not processed %s"
+                        .formatted(position.group, offset, entry));
+      }
+    }
+  }
+
+  private Stream<TopicLedger> namesakes(TopicLedger topic) {
+    return topic.names.stream()
+        .flatMap(name -> ledger.named(name).stream())
+        .filter(each -> each != topic);
+  }
+
+  private void checkKept(Position position, long before, long now) {
+    TopicLedger topic = ledger.topic(position.topicId);
+    if (topic.deletedNanos != Entry.NEVER) {
+      return;
+    }
+    for (Entry entry : topic.due(position.partition, now, before)) {
+      ledger
+          .excuses()
+          .require(
+              NAME,
+              entry.id,
+              topic.knownExcuse(entry).or(() -> setback(position)),
+              () ->
+                  "%s has gone back from offset %d to %d of %s-%d"
+                      .formatted(position.group, before, now, topic, position.partition));
+    }
+  }
+
+  private Optional<Excuse> setback(Position position) {
+    if (notes.isReset(position.group, ledger.topic(position.topicId))) {
+      return Optional.of(Excuse.RESET_BY_RESTORE);
+    }
+    return mayHaveLostLastCommit(position) ? Optional.of(Excuse.LOST_COMMIT) : Optional.empty();
+  }
+
+  /// Also counts a commit that was the last one at the last audit: the group may have started again
+  /// before it since.
+  private boolean mayHaveLostLastCommit(Position position) {
+    long auditNanos = audited.isEmpty() ? 0 : audited.lastKey();
+    List<Commit> own = commits.stream().filter(each -> each.position.equals(position)).toList();
+    long from =
+        own.stream()
+            .filter(each -> each.acknowledgedNanos <= auditNanos)
+            .mapToLong(each -> each.span.nanos())
+            .max()
+            .orElse(0);
+    return own.stream()
+        .anyMatch(each -> each.span.nanos() >= from && ledger.mayBeLost(TOPIC, each.span));
+  }
+
+  /// The results of later work are lost with the cluster.
+  public void onRewind(Rewind rewind) {
+    processed.values().forEach(own -> own.values().removeIf(nanos -> nanos > rewind.latestNanos()));
+    audited.tailMap(rewind.nanos()).clear();
+    commits.stream()
+        .filter(each -> each.acknowledgedNanos >= rewind.nanos())
+        .forEach(each -> each.acknowledgedNanos = Entry.NEVER);
+    notes = rewind.notes();
+    recent = Span.open(ledger.nanos(), 0);
+  }
+}

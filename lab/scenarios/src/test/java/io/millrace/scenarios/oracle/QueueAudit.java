@@ -1,0 +1,200 @@
+package io.millrace.scenarios.oracle;
+
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Judges a share group. Every job is accepted, or gets its dead letter, or is reported as deleted.
+public final class QueueAudit {
+  public static final String STATE = "__share_group_state";
+  public static final String LETTERS = "dlq.jobs";
+  private static final String NAME = "queue";
+  private static final Pattern WARNING =
+      Pattern.compile(
+          "\\d+ offsets of (\\S+)-(\\d+) from (\\d+) to (\\d+) were .* before share group .*");
+
+  private final Ledger ledger;
+  private final List<Loss> warnings = new ArrayList<>();
+
+  /// The jobs that a member has tried to accept or reject, or that are excused.
+  private final Set<Entry> finished = new HashSet<>();
+
+  /// The jobs that the group's count of skipped offsets has to include.
+  private final Set<Entry> skipped = new HashSet<>();
+
+  private final Map<Entry, Rejection> rejections = new LinkedHashMap<>();
+
+  /// The topic in which the group has a start offset for every partition, and since when.
+  private Uuid startedIn = Uuid.ZERO;
+
+  private long startedNanos;
+
+  /// A dead letter at `offset`.
+  ///
+  /// @param isCopy whether it has the job's value
+  public record Letter(long offset, int jobPartition, long jobOffset, boolean isCopy) {}
+
+  /// A rejection that the cluster has acknowledged.
+  private static final class Rejection {
+    final Span state;
+    Span letter;
+    boolean isDeliveredAgain;
+
+    Rejection(Span state, Span letter) {
+      this.state = state;
+      this.letter = letter;
+    }
+  }
+
+  public QueueAudit(Ledger ledger) {
+    this.ledger = ledger;
+  }
+
+  public boolean hasStartedIn(Uuid topicId) {
+    return topicId.equals(startedIn);
+  }
+
+  public void onStarted(Uuid topicId) {
+    startedIn = topicId;
+    startedNanos = ledger.nanos();
+  }
+
+  public void onWarning(String line) {
+    Matcher named = WARNING.matcher(line);
+    if (named.matches()) {
+      warnings.add(
+          new Loss(
+              new TopicPartition(named.group(1), Integer.parseInt(named.group(2))),
+              Long.parseLong(named.group(3)),
+              Long.parseLong(named.group(4)),
+              ledger.nanos()));
+    }
+  }
+
+  /// Notes that a member is about to accept or reject a job.
+  public void onFinishing(Entry job) {
+    finished.add(job);
+    Optional.ofNullable(rejections.get(job)).ifPresent(each -> each.isDeliveredAgain = true);
+  }
+
+  /// @param state where the rejection is stored, and the snapshots that repeat it
+  /// @param letter where its dead letter will be
+  public void onRejected(Entry job, Span state, Span letter) {
+    rejections.put(job, new Rejection(state, letter));
+  }
+
+  /// A restore has only the start offsets of a share group, and rejected records come again.
+  public void onRewind() {
+    rejections.clear();
+    skipped.clear();
+    startedIn = Uuid.ZERO;
+  }
+
+  /// Excuses the jobs that can be excused, and returns those that the group still has to deliver.
+  ///
+  /// @param counts the skipped offsets of each partition in the group's status
+  public List<Entry> settleJobs(TopicAudit jobs, Map<Integer, Long> counts) {
+    List<Entry> waiting =
+        jobs.topic.entries.stream()
+            .filter(
+                each ->
+                    each.topic == jobs.topic
+                        && each.dueNanos != Entry.NEVER
+                        && !finished.contains(each))
+            .toList();
+    for (Entry job : waiting) {
+      Optional<Excuse> loss = jobs.topic.loss(job);
+      if (loss.isPresent()) {
+        excuse(job, loss.get());
+      } else if (jobs.removal(job).isPresent()) {
+        if (!hasStartedIn(jobs.topic.id) || job.sentNanos < startedNanos) {
+          excuse(job, Excuse.BEFORE_QUEUE_START);
+        } else if (isNamed(jobs.topic, job)) {
+          skipped.add(job);
+          excuse(job, Excuse.NAMED_BY_QUEUE);
+        }
+      }
+    }
+    // The named jobs have taken their share of the counts first.
+    for (Entry job : waiting) {
+      if (!finished.contains(job) && jobs.removal(job).isPresent() && claimCount(job, counts)) {
+        excuse(job, Excuse.COUNTED_BY_QUEUE);
+      }
+    }
+    return waiting.stream().filter(each -> !finished.contains(each)).toList();
+  }
+
+  private void excuse(Entry job, Excuse excuse) {
+    ledger.excuses().count(NAME, job.id, excuse);
+    finished.add(job);
+    rejections.remove(job);
+  }
+
+  private boolean isNamed(TopicLedger topic, Entry job) {
+    return warnings.stream()
+        .filter(
+            each ->
+                topic.names.contains(each.partition().topic())
+                    && each.partition().partition() == job.partition)
+        .flatMapToLong(each -> each.within(new Span(job.sentNanos, job.offset, job.offset + 1)))
+        .findAny()
+        .isPresent();
+  }
+
+  /// Takes one of the counted offsets for a job. Returns false if other jobs have taken them all.
+  private boolean claimCount(Entry job, Map<Integer, Long> counts) {
+    long taken =
+        skipped.stream()
+            .filter(each -> each.topic == job.topic && each.partition == job.partition)
+            .count();
+    return taken < counts.getOrDefault(job.partition, 0L) && skipped.add(job);
+  }
+
+  /// Like [#settleJobs], for the rejected jobs that still lack their dead letters.
+  public List<Entry> settleLetters(
+      TopicAudit jobs, List<Letter> letters, Map<Integer, Long> counts) {
+    rejections.keySet().removeIf(each -> each.topic != jobs.topic || each.offset < 0);
+    List<Entry> waiting = new ArrayList<>();
+    Set<Long> taken =
+        letters.stream().map(Letter::offset).collect(Collectors.toCollection(HashSet::new));
+    // Each lost offset excuses one letter. The letters with the least choice take theirs first.
+    Comparator<Rejection> order =
+        Comparator.<Rejection>comparingLong(each -> each.letter.to())
+            .thenComparingLong(each -> -each.letter.from());
+    for (var rejected :
+        rejections.entrySet().stream().sorted(Map.Entry.comparingByValue(order)).toList()) {
+      Entry job = rejected.getKey();
+      Rejection rejection = rejected.getValue();
+      Optional<Letter> letter =
+          letters.stream()
+              .filter(each -> each.jobPartition == job.partition && each.jobOffset == job.offset)
+              .max(Comparator.comparing(Letter::isCopy));
+      if (letter.isPresent() && letter.get().isCopy) {
+        rejection.letter =
+            new Span(rejection.letter.nanos(), letter.get().offset, letter.get().offset + 1);
+      } else if (jobs.excuse(job).isPresent() && isNamed(jobs.topic, job)) {
+        // A rejection also succeeds if the record was given up as deleted just before.
+        excuse(job, Excuse.NAMED_BY_QUEUE);
+      } else if (jobs.excuse(job).isPresent() && letter.isPresent() && claimCount(job, counts)) {
+        excuse(job, Excuse.COUNTED_BY_QUEUE);
+      } else if (rejection.isDeliveredAgain && ledger.mayBeLost(STATE, rejection.state)) {
+        excuse(job, Excuse.LOST_REJECTION);
+      } else if (ledger.lostOffsets(LETTERS, rejection.letter).anyMatch(taken::add)) {
+        ledger.excuses().count(NAME, job.id, Excuse.LOST_DEAD_LETTER);
+      } else {
+        waiting.add(job);
+      }
+    }
+    return waiting;
+  }
+}

@@ -1,0 +1,59 @@
+package io.millrace.scenarios.oracle;
+
+import io.millrace.protocol.Uuid;
+import io.millrace.storage.file.OffsetRange;
+import java.util.List;
+import java.util.Optional;
+
+/// What a restore has told the operator, and the records that this excuses.
+///
+/// @param restored the offsets that the backup has of each partition
+public record RestoreNotes(List<String> lines, Ranges restored) {
+  public static final RestoreNotes NONE =
+      new RestoreNotes(List.of(), (_, _) -> new OffsetRange(0, Long.MAX_VALUE));
+
+  public interface Ranges {
+    OffsetRange of(Uuid topicId, int partition);
+  }
+
+  private boolean has(String beginning) {
+    return lines.stream().anyMatch(line -> line.startsWith(beginning));
+  }
+
+  private boolean has(TopicLedger topic, String predicate) {
+    return topic.names.stream().anyMatch(name -> has("Topic '%s' %s".formatted(name, predicate)));
+  }
+
+  public boolean isLeftOut(TopicLedger topic) {
+    return has(topic, "is not restored");
+  }
+
+  boolean isReset(String group, TopicLedger topic) {
+    return topic.names.stream()
+        .anyMatch(name -> has("Group '%s' reads topic '%s' from its start".formatted(group, name)));
+  }
+
+  /// @param horizonNanos the restored time
+  Optional<Excuse> excuse(TopicLedger topic, Entry entry, long horizonNanos) {
+    if (has(topic, "has only the records")) {
+      OffsetRange range = restored.of(topic.id, entry.partition);
+      long end = range.to();
+      // Without its backup, a topic that is not tiered also loses what was uploaded before.
+      long start = topic.partition(entry.partition).wasTieredBySetting ? 0 : range.from();
+      if (entry.offset < start
+          || entry.offset >= end
+          || (entry.isTransactional && topic.markerSpan(entry).to() > end)) {
+        return Optional.of(Excuse.NOT_UPLOADED);
+      }
+    }
+    boolean warnsOfCompaction =
+        has(topic, "may lack records")
+            || has("The backup's history begins")
+            || has("What was deleted shortly after");
+    return warnsOfCompaction
+            && topic.mayCompact()
+            && topic.successors(entry).anyMatch(each -> each.dueNanos >= horizonNanos)
+        ? Optional.of(Excuse.COMPACTED_BEFORE_RESTORE)
+        : Optional.empty();
+  }
+}

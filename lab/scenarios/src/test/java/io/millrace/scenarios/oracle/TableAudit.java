@@ -1,0 +1,94 @@
+package io.millrace.scenarios.oracle;
+
+import io.millrace.protocol.Uuid;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Judges one table through all audits. It has every committed record once, at its partition and
+/// offset, and no aborted one. It keeps its rows whatever happens to the topic.
+public final class TableAudit {
+  private static final String NAME = "table";
+
+  private final Ledger ledger;
+  private final TopicLedger topic;
+  private Map<Entry, Row> rows = new LinkedHashMap<>();
+
+  /// @param id of its record in the ledger
+  public record Row(
+      int id, long partition, long offset, @Nullable String key, @Nullable String value) {}
+
+  public TableAudit(Ledger ledger, Uuid topicId) {
+    this.ledger = ledger;
+    this.topic = ledger.topic(topicId);
+  }
+
+  /// @param stored in the order of the log
+  public void checkRows(List<Row> stored) {
+    Set<Entry> before = rows.keySet();
+    rows = new LinkedHashMap<>();
+    for (Row row : stored) {
+      Entry entry = ledger.entry(row.id);
+      Checks.require(
+          entry.key.equals(row.key) && Objects.equals(entry.value(), row.value),
+          () -> "%s is not what was sent as %s".formatted(row, entry));
+      Row first = rows.put(entry, row);
+      if (first != null) {
+        ledger
+            .excuses()
+            .require(
+                NAME,
+                entry.id,
+                first.equals(row) ? Optional.empty() : topic.retry(entry, first.offset),
+                () -> "%s is in its table twice: %s and %s".formatted(entry, first, row));
+      }
+      if (entry.isAborted) {
+        ledger
+            .excuses()
+            .require(
+                NAME,
+                entry.id,
+                topic.lostMarker(entry),
+                () -> entry + " was aborted, but is in its table");
+      }
+    }
+    Checks.require(rows.keySet().containsAll(before), () -> "table " + topic + " has lost rows");
+  }
+
+  /// Compares the rows of [#checkRows] with the topic, which the table has caught up with.
+  public void checkComplete(TopicAudit source) {
+    for (Entry entry : source.present) {
+      Row row = rows.get(entry);
+      Supplier<String> failure =
+          () -> "%s is in its topic, but its table has %s".formatted(entry, row);
+      if (row == null) {
+        // A replica or the backup may have a record that the leader had removed when it was read.
+        // A lost record that has returned must get its row.
+        ledger
+            .excuses()
+            .require(
+                NAME, entry.id, source.removal(entry).or(() -> topic.lostMarker(entry)), failure);
+      } else {
+        Checks.require(row.partition == entry.partition && row.offset == entry.offset, failure);
+      }
+    }
+    List<Long> ends = source.contents.ends();
+    rows.forEach(
+        (entry, row) -> {
+          if (row.partition >= ends.size() || row.offset >= ends.get((int) row.partition)) {
+            ledger
+                .excuses()
+                .require(
+                    NAME,
+                    entry.id,
+                    topic.loss(entry),
+                    () -> entry + " is in its table, but beyond the end of its topic");
+          }
+        });
+  }
+}

@@ -1,0 +1,186 @@
+package io.millrace.scenarios.oracle;
+
+import io.millrace.client.record.StoredRecord;
+import io.millrace.protocol.Uuid;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/// Judges the committed records of one topic, as a cluster serves them:
+///
+/// - An acknowledged record is there, unless it has an [Excuse].
+/// - An aborted or trimmed record is not, and no value outlives a later one or its tombstone.
+/// - Records are unchanged, in order, and at the offsets that were acknowledged.
+public final class TopicAudit {
+  private static final String NAME = "topic";
+
+  final Ledger ledger;
+  final TopicLedger topic;
+  final Contents contents;
+  final Set<Entry> present = new LinkedHashSet<>();
+
+  /// The last present record of each key in each partition.
+  private final Map<String, Entry> newest = new HashMap<>();
+
+  /// What a cluster serves of a topic, once all its transactions have ended.
+  ///
+  /// @param ends the end offsets, by partition
+  /// @param latestMs the latest time that any node has seen
+  /// @param skewMs how far the clocks of the nodes have been apart
+  public record Contents(
+      Uuid topicId,
+      List<StoredRecord<String, String>> records,
+      List<Long> ends,
+      long latestMs,
+      long skewMs) {}
+
+  /// Checks that the records are those that were sent.
+  public TopicAudit(Ledger ledger, Contents contents) {
+    this.ledger = ledger;
+    this.topic = ledger.topic(contents.topicId);
+    this.contents = contents;
+    for (StoredRecord<String, String> record : contents.records) {
+      Entry entry = ledger.entry(Entry.idOf(record));
+      if (entry.isByName && entry.offset < 0 && entry.topic != topic) {
+        entry.topic = topic;
+        topic.entries.add(entry);
+      }
+      Checks.require(
+          entry.topic == topic
+              && entry.key.equals(record.key())
+              && Objects.equals(entry.value(), record.value()),
+          () -> "%s is not what was sent as %s".formatted(record, entry));
+      Checks.require(present.add(entry), () -> entry + " is there twice");
+      topic.place(entry, record.partition(), record.offset());
+      newest.put(slot(entry), entry);
+    }
+  }
+
+  private static String slot(Entry entry) {
+    return entry.partition + " " + entry.key;
+  }
+
+  /// A record that can be read is a promise too, and so are the others of its transaction.
+  void takePromises() {
+    ledger.noteMarkers(topic.entries);
+    for (Entry seen : present) {
+      seen.gap = null;
+      for (Entry each : seen.isAborted ? List.<Entry>of() : seen.together) {
+        if (each == seen
+            || (each.topic != null && !each.topic.mayBeDeleted && !topic.mayHaveLostMarker(seen))) {
+          each.dueNanos = Math.min(each.dueNanos, ledger.nanos());
+        }
+      }
+    }
+  }
+
+  /// Checks all promises. Records keep their excuses, even if they are present: another replica may
+  /// have removed them.
+  void settle() {
+    check(Entry.NEVER, RestoreNotes.NONE);
+    for (Entry entry : topic.entries) {
+      if (entry.topic == topic && (entry.dueNanos != Entry.NEVER || present.contains(entry))) {
+        entry.excuse = removal(entry).orElse(null);
+      }
+    }
+  }
+
+  /// Checks what the cluster had promised before a time.
+  ///
+  /// @param notes of the restore, if the topic is in a second cluster
+  public void check(long horizonNanos, RestoreNotes notes) {
+    for (Entry entry : topic.entries) {
+      if (present.contains(entry)) {
+        checkPresent(entry, horizonNanos);
+      } else if (entry.dueNanos < horizonNanos && entry.topic == topic) {
+        checkMissing(entry, notes.excuse(topic, entry, horizonNanos));
+      } else if (entry.isReleased) {
+        ledger.excuses().count(NAME, entry.id, Excuse.AFTER_REWIND);
+      }
+    }
+  }
+
+  private void checkPresent(Entry entry, long horizonNanos) {
+    if (entry.isAborted) {
+      ledger
+          .excuses()
+          .require(
+              NAME,
+              entry.id,
+              topic.lostMarker(entry),
+              () -> entry + " was aborted, but can be read");
+    }
+    for (TopicLedger.Trim trim : topic.partition(entry.partition).trims) {
+      Checks.require(
+          entry.offset >= trim.offset() || trim.nanos() >= horizonNanos,
+          () ->
+              "%s was erased by a trim at %.3f, but can be read"
+                  .formatted(entry, trim.nanos() / 1e9));
+    }
+  }
+
+  private void checkMissing(Entry entry, Optional<Excuse> ofRestore) {
+    Optional<Excuse> loss = topic.loss(entry).or(() -> ofRestore);
+    Entry last = newest.get(slot(entry));
+    // A job replaces no other. Retention may remove it from disk while the store has older ones.
+    Checks.require(
+        loss.isPresent()
+            || last == null
+            || last.offset > entry.offset
+            || TopicKind.of(topic.name).orElseThrow() == TopicKind.JOBS,
+        () -> "%s was erased by %s, but has returned without it".formatted(last, entry));
+    ledger
+        .excuses()
+        .require(
+            NAME,
+            entry.id,
+            loss.or(() -> removal(entry)),
+            () ->
+                "%s is lost, and nothing has reported that. The partitions end at %s. Its key has %s"
+                    .formatted(
+                        entry,
+                        contents.ends,
+                        topic.entries.stream()
+                            .filter(each -> slot(each).equals(slot(entry)))
+                            .toList()));
+  }
+
+  /// Why a reader of the topic may have missed a record.
+  Optional<Excuse> excuse(Entry entry) {
+    return topic.loss(entry).or(() -> removal(entry));
+  }
+
+  /// The documented rule that may have removed a record.
+  Optional<Excuse> removal(Entry entry) {
+    return ownRemoval(entry).or(() -> replacement(entry));
+  }
+
+  private Optional<Excuse> ownRemoval(Entry entry) {
+    if (entry.excuse != null || entry.partition >= contents.ends.size()) {
+      return Optional.ofNullable(entry.excuse);
+    }
+    long ageMs = (ledger.nanos() - entry.sentNanos) / 1_000_000 + contents.skewMs;
+    return entry.isTombstone && topic.mayDropTombstones(ageMs)
+        ? Optional.of(Excuse.EXPIRED_TOMBSTONE)
+        : topic.expiry(entry, contents.latestMs);
+  }
+
+  private Optional<Excuse> replacement(Entry entry) {
+    if (!topic.mayCompact()) {
+      return Optional.empty();
+    }
+    Entry last = newest.get(slot(entry));
+    if (last != null && last.offset > entry.offset) {
+      return Optional.of(Excuse.COMPACTION);
+    }
+    return topic
+            .successors(entry)
+            .anyMatch(each -> ownRemoval(each).isPresent() || topic.loss(each).isPresent())
+        ? Optional.of(Excuse.REMOVED_SUCCESSOR)
+        : Optional.empty();
+  }
+}

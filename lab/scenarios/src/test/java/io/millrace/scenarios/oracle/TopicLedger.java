@@ -1,0 +1,284 @@
+package io.millrace.scenarios.oracle;
+
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.archive.Archive;
+import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.metadata.config.Config;
+import io.millrace.metadata.config.TopicKeys;
+import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/// The records of one topic id, and the documented rules that may have removed some. A node may
+/// apply a setting long after it was changed, so a rule counts until the next audit.
+public final class TopicLedger {
+  /// Markers of transactions that have added a partition, but have sent no record to it.
+  private static final int EMPTY_TRANSACTIONS = 5;
+
+  public final Uuid id;
+  final List<Entry> entries = new ArrayList<>();
+  final Set<String> names = new TreeSet<>();
+  public String name;
+
+  /// When the metadata first showed it under its name, and when they ceased to.
+  public long bornNanos;
+
+  public long deletedNanos = Entry.NEVER;
+
+  /// Whether an operator has tried to delete it.
+  public boolean mayBeDeleted;
+
+  /// Whether a purge was tried, or it has left the trash.
+  public boolean mayBePurged;
+
+  /// Whether an operator has tried to undelete it.
+  public boolean mayBeUndeleted;
+
+  private final Map<Integer, PartitionLedger> partitions = new TreeMap<>();
+  private boolean mayCompact;
+  private long tombstoneMs = Long.MAX_VALUE;
+  private long retentionMs = Long.MAX_VALUE;
+  private long retentionBytes = Long.MAX_VALUE;
+
+  /// A deletion of records that the cluster has acknowledged.
+  public record Trim(long offset, long nanos) {}
+
+  public static final class PartitionLedger {
+    /// The record that has each offset.
+    public final Map<Long, Entry> holders = new HashMap<>();
+
+    public final List<Trim> trims = new ArrayList<>();
+
+    private final List<Loss> losses = new ArrayList<>();
+
+    /// The highest offset before which an operator has tried to trim.
+    public long trimmedTo;
+
+    /// Where the store ended when tiering was turned off.
+    private long untieredTo;
+
+    boolean wasTieredBySetting;
+  }
+
+  TopicLedger(Uuid id, String name) {
+    this.id = id;
+    this.name = name;
+  }
+
+  public PartitionLedger partition(int index) {
+    return partitions.computeIfAbsent(index, _ -> new PartitionLedger());
+  }
+
+  Collection<PartitionLedger> partitions() {
+    return partitions.values();
+  }
+
+  /// Notes the settings that are in force on some node.
+  void apply(Config config, Topic topic, Archive catalog) {
+    apply(config);
+    for (int index = 0; index < topic.partitionCount(); index++) {
+      PartitionArchive archive = catalog.of(id, index);
+      applyTiering(
+          index, config.get(TopicKeys.REMOTE_STORAGE_ENABLE), archive.isTiered(), archive.end());
+    }
+  }
+
+  void apply(Config config) {
+    List<String> policy = config.get(TopicKeys.CLEANUP_POLICY);
+    mayCompact |= policy.contains("compact") && !config.get(TopicKeys.REMOTE_STORAGE_ENABLE);
+    tombstoneMs = lower(tombstoneMs, config.get(TopicKeys.DELETE_RETENTION_MS));
+    if (policy.contains("delete")) {
+      retentionMs = lower(retentionMs, config.get(TopicKeys.RETENTION_MS));
+      retentionBytes = lower(retentionBytes, config.get(TopicKeys.RETENTION_BYTES));
+    }
+  }
+
+  void applyTiering(int index, boolean isEnabled, boolean isTiered, long storeEnd) {
+    PartitionLedger partition = partition(index);
+    if (partition.wasTieredBySetting && !isEnabled) {
+      partition.untieredTo = Math.max(partition.untieredTo, storeEnd);
+    }
+    partition.wasTieredBySetting = isTiered && (isEnabled || partition.wasTieredBySetting);
+  }
+
+  private static long lower(long limit, long setting) {
+    return setting < 0 ? limit : Math.min(limit, setting);
+  }
+
+  /// Forgets the settings that are no longer in force. Call [#apply] afterwards.
+  void forgetSettings() {
+    mayCompact = false;
+    tombstoneMs = Long.MAX_VALUE;
+    retentionMs = Long.MAX_VALUE;
+    retentionBytes = Long.MAX_VALUE;
+  }
+
+  boolean mayCompact() {
+    return mayCompact;
+  }
+
+  boolean mayDropTombstones(long ageMs) {
+    return mayCompact && ageMs >= tombstoneMs;
+  }
+
+  /// The rule that may have moved the start of the partition beyond a record.
+  ///
+  /// @param latestMs the latest time that any node has seen
+  Optional<Excuse> expiry(Entry entry, long latestMs) {
+    PartitionLedger partition = partition(entry.partition);
+    long offset = Math.max(entry.offset, 0);
+    if (offset < partition.trimmedTo) {
+      return Optional.of(Excuse.TRIM);
+    } else if (offset < partition.untieredTo) {
+      return Optional.of(Excuse.END_OF_TIERING);
+    } else if (latestMs - entry.timestampMs > retentionMs) {
+      return Optional.of(Excuse.RETENTION_TIME);
+    } else if (retentionBytes < Long.MAX_VALUE
+        && (later(entry).count() + EMPTY_TRANSACTIONS) * Entry.MAX_BYTES >= retentionBytes) {
+      return Optional.of(Excuse.RETENTION_SIZE);
+    }
+    return Optional.empty();
+  }
+
+  /// The records that may follow one in its partition.
+  private Stream<Entry> later(Entry entry) {
+    return entries.stream()
+        .filter(
+            each ->
+                each != entry
+                    && each.partition == entry.partition
+                    && (each.offset < 0 || each.offset > entry.offset));
+  }
+
+  /// The records that may have replaced one.
+  Stream<Entry> successors(Entry entry) {
+    return later(entry)
+        .filter(each -> each.key.equals(entry.key) && (!each.isAborted || mayHaveLostMarker(each)));
+  }
+
+  /// An offset that the end of a partition has never passed.
+  long maxEnd(int index) {
+    long highest = partition(index).holders.keySet().stream().reduce(-1L, Math::max);
+    long unplaced =
+        entries.stream().filter(each -> each.partition == index && each.offset < 0).count();
+    return highest + 1 + 2 * unplaced + EMPTY_TRANSACTIONS;
+  }
+
+  /// The records in a range of offsets that the cluster has acknowledged or shown.
+  List<Entry> due(int partition, long from, long to) {
+    return entries.stream()
+        .filter(
+            each ->
+                each.topic == this
+                    && each.partition == partition
+                    && each.offset >= Math.max(from, 0)
+                    && each.offset < to
+                    && each.dueNanos != Entry.NEVER)
+        .toList();
+  }
+
+  /// Why a record may be absent, as of the last audit.
+  Optional<Excuse> knownExcuse(Entry entry) {
+    return Optional.ofNullable(entry.excuse).or(() -> loss(entry));
+  }
+
+  /// Frees the offsets of the partitions that a rewind has removed. They may be added again.
+  void abandonFrom(int partition) {
+    entries.stream()
+        .filter(each -> each.partition >= partition)
+        .forEach(each -> each.isAbandoned = true);
+  }
+
+  void report(Loss loss) {
+    partition(loss.partition().partition()).losses.add(loss);
+  }
+
+  /// The excuse for a record that damage or a restore has taken. A transaction whose marker is lost
+  /// may count as aborted in that partition.
+  Optional<Excuse> loss(Entry entry) {
+    boolean isLost =
+        entry.offset < 0
+            ? hasLostFreeOffset(entry, Span.open(entry.sentNanos, 0))
+            : isReportedLost(entry, entry.offset);
+    return isLost
+        ? Optional.of(Excuse.REPORTED_LOSS)
+        : lostMarker(entry).or(() -> Optional.ofNullable(entry.gap));
+  }
+
+  /// Whether a record is reported as lost, if it was at this offset.
+  boolean isReportedLost(Entry entry, long offset) {
+    return lostOffsets(entry, new Span(entry.sentNanos, offset, offset + 1)).findAny().isPresent();
+  }
+
+  /// The excuse for a second copy of a record, which had been at `offset` first.
+  Optional<Excuse> retry(Entry entry, long offset) {
+    return isReportedLost(entry, offset) ? Optional.of(Excuse.RETRY_AFTER_LOSS) : Optional.empty();
+  }
+
+  private LongStream lostOffsets(Entry entry, Span span) {
+    return partition(entry.partition).losses.stream()
+        .filter(each -> entry.isTransactional || !each.isOnlyOfTransactions())
+        .flatMapToLong(each -> each.within(span));
+  }
+
+  /// Whether a span has a lost offset that no record is known to have.
+  private boolean hasLostFreeOffset(Entry entry, Span span) {
+    return lostOffsets(entry, span)
+        .mapToObj(partition(entry.partition).holders::get)
+        .anyMatch(holder -> holder == null || holder.isAbandoned);
+  }
+
+  Optional<Excuse> lostMarker(Entry entry) {
+    return mayHaveLostMarker(entry) ? Optional.of(Excuse.LOST_MARKER) : Optional.empty();
+  }
+
+  boolean mayHaveLostMarker(Entry entry) {
+    return entry.isTransactional
+        && !partition(entry.partition).losses.isEmpty()
+        && hasLostFreeOffset(entry, markerSpan(entry));
+  }
+
+  /// Clients do not learn a marker's offset. It is after the transaction's records, and before
+  /// those that were sent when the marker had been written.
+  Span markerSpan(Entry entry) {
+    long after =
+        entry.together.stream()
+            .filter(each -> each.topic == this && each.partition == entry.partition)
+            .mapToLong(each -> each.offset)
+            .reduce(entry.offset, Math::max);
+    long before =
+        partition(entry.partition).holders.values().stream()
+            .filter(each -> each.id >= entry.firstIdAfterMarker && !each.isAbandoned)
+            .mapToLong(each -> each.offset)
+            .reduce(Long.MAX_VALUE, Math::min);
+    return new Span(entry.sentNanos, after + 1, before);
+  }
+
+  /// Notes the offset that the cluster has given a record.
+  void place(Entry entry, int index, long offset) {
+    Checks.require(
+        entry.offset < 0 || (entry.offset == offset && entry.partition == index),
+        () -> "%s is also at offset %d of partition %d".formatted(entry, offset, index));
+    PartitionLedger partition = partition(index);
+    entry.partition = index;
+    entry.offset = offset;
+    Entry other = partition.holders.put(offset, entry);
+    Checks.require(
+        other == null || other == entry || other.isAbandoned,
+        () -> "an offset is given twice: to %s and to %s".formatted(other, entry));
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}
