@@ -11,27 +11,29 @@ permissions:
 
 jobs:
   test:
-    name: ${{ matrix.part || 'default' }}
+    name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        part: ["", interop, integrations, deploy, chaos, long]
-    env:
-      PART: ${{ matrix.part }}
+        part: [default, checks, interop, integrations, deploy, chaos, manual, long, seeds]
+        # The nightly workflow runs all of long, and more seeds.
+        include:
+          - { part: long, time: 15m }
+          - { part: seeds, time: 5m }
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
       - if: matrix.part != 'deploy'
-        run: build/test ${PART:+"$PART"}
+        run: |
+          tree=$(git rev-parse 'HEAD^{tree}')
+          build/test ${{ matrix.part }} ${{ matrix.time }} "-Dmillrace.start=$((16#${tree:0:8}))"
       # These tests use namespaces, and are skipped without root.
       - if: matrix.part == 'deploy'
         run: sudo --preserve-env=HOME,JAVA_HOME env "PATH=$PATH" build/test deploy
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs-${{ matrix.part || 'default' }}
-          path: |
-            target/test-logs
-            **/target/surefire-reports
+          name: logs-${{ matrix.part }}
+          path: target/test-logs

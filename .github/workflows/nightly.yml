@@ -1,4 +1,4 @@
-name: Seeds
+name: Nightly
 
 on:
   schedule:
@@ -9,17 +9,24 @@ permissions:
   contents: read
 
 jobs:
-  seeds:
+  test:
+    name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
     timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { part: long, time: "" }
+          - { part: seeds, time: 2h }
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
-      - run: build/test seeds 2h
+      - run: build/test ${{ matrix.part }} ${{ matrix.time }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: failed-seeds
+          name: logs-${{ matrix.part }}
           path: |
             lab/scenarios/src/test/resources/failed-seeds.txt
-            lab/scenarios/target/surefire-reports
+            target/test-logs
