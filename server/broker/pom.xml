@@ -78,6 +78,7 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <skip>false</skip>
               <classifier>fixtures</classifier>
               <includes combine.self="override">
                 <include>io/millrace/broker/fixture/**</include>
