@@ -66,6 +66,7 @@
     <module>lab/bench</module>
     <module>lab/interop</module>
     <module>lab/chaos</module>
+    <module>lab/manual</module>
   </modules>
 
   <properties>
