@@ -1,7 +1,6 @@
 package io.millrace.runner;
 
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +12,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import javax.tools.Diagnostic;
+import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
@@ -24,7 +26,7 @@ public final class Lint {
       List.of(
           // processing, classfile and path speak of jars and folders, not of this code.
           "-Xlint:all,-processing,-classfile,-path",
-          "-Werror",
+
           // A link in a comment to a class or member that does not exist is an error.
           "-Xdoclint:reference/private",
           "-XDcompilePolicy=simple",
@@ -68,15 +70,22 @@ public final class Lint {
     options.addAll(List.of("--release", release, "-cp", module.classPath(), "-sourcepath", ""));
     options.addAll(
         List.of("-d", Files.createDirectories(module.target().resolve("lint")).toString()));
+    // Error Prone looks for NullAway only on this path.
+    options.addAll(List.of("-processorpath", System.getProperty("java.class.path"), "-proc:none"));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    StringWriter findings = new StringWriter();
+    var findings = new DiagnosticCollector<JavaFileObject>();
     try (StandardJavaFileManager files =
         compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
-      return compiler
-          .getTask(findings, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
-          .call();
-    } finally {
-      System.out.print(findings);
+      boolean isCompiled =
+          compiler
+              .getTask(
+                  null, files, findings, options, null, files.getJavaFileObjectsFromPaths(sources))
+              .call();
+      findings.getDiagnostics().forEach(System.out::println);
+      // With -Werror, Error Prone would stop after the first file that has a warning.
+      return isCompiled
+          && findings.getDiagnostics().stream()
+              .allMatch(each -> each.getKind() == Diagnostic.Kind.NOTE);
     }
   }
 }

@@ -143,8 +143,17 @@ final class RunnerTest {
     write(
         "a/src/main/java/p/A.java",
         "package p; @org.jspecify.annotations.NullMarked class A { String text() { int spare = 1; return null; } }");
-    write(
-        "a/src/test/java/p/B.java", "package p;\n/// See [Gone].\nclass B { java.util.List raw; }");
+    write("a/src/test/java/p/B.java", "package p;\n/// See [Gone].\nclass B {}");
+    assertThat(failingLint()).contains("[UnusedVariable]", "[NullAway]", "reference not found");
+  }
+
+  @Test
+  void aWarningAloneFailsLint() throws Exception {
+    write("a/src/main/java/p/A.java", "package p; class A { java.util.List raw; }");
+    assertThat(failingLint()).contains("warning: [rawtypes]").doesNotContain("error");
+  }
+
+  private String failingLint() throws Exception {
     Process lint =
         new ProcessBuilder(
                 Job.tool("java"),
@@ -157,8 +166,8 @@ final class RunnerTest {
             .directory(root.toFile())
             .redirectErrorStream(true)
             .start();
-    assertThat(new String(lint.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-        .contains("[rawtypes]", "[UnusedVariable]", "[NullAway]", "reference not found");
-    assertThat(lint.waitFor()).isEqualTo(1);
+    String output = new String(lint.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(lint.waitFor()).as(output).isEqualTo(1);
+    return output;
   }
 }

@@ -56,12 +56,16 @@ public final class GroupAudit {
     return commits.getLast();
   }
 
+  /// Notes that the coordinator has accepted a commit.
+  ///
   /// @param logEnd the end of the coordinator's log now
   public void onAcknowledged(Commit commit, long logEnd) {
     commit.span = commit.span.until(logEnd);
     commit.acknowledgedNanos = ledger.nanos();
   }
 
+  /// Checks the committed offsets of all groups, while they have no members.
+  ///
   /// @param next the offsets that the coordinator's log has not reached yet
   public void check(Map<Position, Long> offsets, Span next) {
     offsets.forEach(this::checkProcessed);

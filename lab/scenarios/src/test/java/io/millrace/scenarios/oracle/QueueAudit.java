@@ -87,6 +87,8 @@ public final class QueueAudit {
     Optional.ofNullable(rejections.get(job)).ifPresent(each -> each.isDeliveredAgain = true);
   }
 
+  /// Notes that the cluster has acknowledged a rejection.
+  ///
   /// @param state where the rejection is stored, and the snapshots that repeat it
   /// @param letter where its dead letter will be
   public void onRejected(Entry job, Span state, Span letter) {

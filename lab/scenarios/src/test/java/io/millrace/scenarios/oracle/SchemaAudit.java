@@ -35,11 +35,15 @@ public final class SchemaAudit {
     this.ledger = ledger;
   }
 
+  /// Notes a registration that is about to be sent.
+  ///
   /// @param name of a new subject, and of its schema
   public void onRequest(String name, Span span) {
     byName.put(name, new Registration(byName.size(), name, span));
   }
 
+  /// Notes the ID that a schema has got.
+  ///
   /// @param logEnd the end of the registry's log now
   public void onRegistered(String name, int id, long logEnd) {
     Registration registration = Objects.requireNonNull(byName.get(name));
@@ -60,6 +64,8 @@ public final class SchemaAudit {
         .toList();
   }
 
+  /// Checks that an ID still has its schema.
+  ///
   /// @param response the status and the body with which the registry responds to an ID
   public void check(int id, String response) {
     Registration registration = Objects.requireNonNull(byId.get(id));
@@ -90,6 +96,8 @@ public final class SchemaAudit {
     ledger.excuses().count(NAME, registration.number, Excuse.LOST_SCHEMA);
   }
 
+  /// Releases the registry from the schemas after the time of a rewind.
+  ///
   /// @param hasTopic whether the cluster has the registry's topic. Without it, it has a registry of
   ///   its own
   public void onRewind(Rewind rewind, boolean hasTopic) {

@@ -19,6 +19,8 @@ public final class TableAudit {
   private final TopicLedger topic;
   private Map<Entry, Row> rows = new LinkedHashMap<>();
 
+  /// A row, with the place at which the table has read it.
+  ///
   /// @param id of its record in the ledger
   public record Row(
       int id, long partition, long offset, @Nullable String key, @Nullable String value) {}
@@ -28,6 +30,8 @@ public final class TableAudit {
     this.topic = ledger.topic(topicId);
   }
 
+  /// Checks the rows by themselves, and against those of the last audit.
+  ///
   /// @param stored in the order of the log
   public void checkRows(List<Row> stored) {
     Set<Entry> before = rows.keySet();
