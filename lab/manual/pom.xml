@@ -28,27 +28,18 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+        <filtering>true</filtering>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The pages' Maven is this one, with its mirrors and what it has downloaded. -->
-          <systemPropertyVariables>
-            <manual.maven.home>${maven.home}</manual.maven.home>
-            <manual.maven.repository>${settings.localRepository}</manual.maven.repository>
-            <manual.maven.settings>${session.request.userSettingsFile.path}</manual.maven.settings>
-            <manual.junit.version>${junit.version}</manual.junit.version>
-            <manual.assertj.version>${assertj.version}</manual.assertj.version>
-            <manual.surefire.version>${surefire.version}</manual.surefire.version>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -218,7 +218,8 @@ final class ManualTest {
     JavaExamples examples = ownClient();
     page.step("<dependency>").runBy(project::withDependency);
     page.step("Client.connect").runBy(block -> project.withProgram(examples.source(block)));
-    page.step("-DskipTests package").exempt("builds the whole project, as build/test does");
+    page.step("-DskipTests package")
+        .exempt("builds the whole project; build/test checks builds that reference");
     page.step("group seek billing").exempt("needs a partition with a corrupt record");
     followWithAServer(page, examples);
   }

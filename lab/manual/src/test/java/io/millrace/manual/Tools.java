@@ -3,12 +3,14 @@ package io.millrace.manual;
 import static io.millrace.manual.Shell.quote;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 
 /// Sets up the programs that the pages call, apart from the developer's own configuration.
 final class Tools {
@@ -17,9 +19,12 @@ final class Tools {
 
   private Tools() {}
 
-  /// Returns a value that this module's POM passes on.
-  static String property(String name) {
-    return Objects.requireNonNull(System.getProperty("manual." + name), "Run this with Maven");
+  /// Returns a value that Maven has written into `build.properties`.
+  static String property(String name) throws IOException {
+    Properties values = new Properties();
+    values.load(
+        new StringReader(Files.readString(Path.of("target/test-classes/build.properties"))));
+    return Objects.requireNonNull(values.getProperty(name), name);
   }
 
   /// Writes scripts and configuration files to a directory, and returns the environment for them.
