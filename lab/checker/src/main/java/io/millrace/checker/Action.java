@@ -82,6 +82,10 @@ public sealed interface Action {
     }
   }
 
+  /// A member of a group owns a key, from the invocation until the completion. The outcome is
+  /// unknown if the group removed the member before it noticed.
+  record Own(String group, String member, int key) implements Action {}
+
   /// A note that helps to understand the history, such as a fault.
   record Note(String text) implements Action {}
 }

@@ -40,6 +40,8 @@ public record Anomaly(
     G1C("G1c"),
     G1C_PROCESS("G1c-process"),
     G1C_REALTIME("G1c-realtime"),
+    TWO_OWNERS("two-owners"),
+    READ_TWICE("read-twice"),
 
     // Of queues.
     LOST_RECORD("lost-record"),

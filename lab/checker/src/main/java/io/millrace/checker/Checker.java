@@ -17,6 +17,7 @@ public final class Checker {
           new SequenceOrder(),
           new OffsetCommits(),
           new EndsOfLogs(),
+          new Owners(),
           new TransactionCycles());
 
   private static final List<Pass> AFTER_FINAL_READS =
@@ -26,17 +27,29 @@ public final class Checker {
 
   /// Applies the rules that hold for any history.
   public static Report check(History history) {
-    return check(history, ALWAYS);
+    return apply(history, ALWAYS);
+  }
+
+  /// Checks a history whose reads are all that one consumer or group has received.
+  public static Report check(History history, Guarantee guarantee) {
+    List<Pass> passes = new ArrayList<>(ALWAYS);
+    if (guarantee == Guarantee.AT_MOST_ONCE) {
+      passes.removeIf(LostWrites.class::isInstance);
+    } else {
+      passes.addAll(AFTER_FINAL_READS);
+    }
+    if (guarantee != Guarantee.AT_LEAST_ONCE) {
+      passes.add(new RepeatedReads());
+    }
+    return apply(history, passes);
   }
 
   /// Also applies the rules that need a final read of all partitions from the beginning.
   public static Report checkWithFinalReads(History history) {
-    List<Pass> all = new ArrayList<>(ALWAYS);
-    all.addAll(AFTER_FINAL_READS);
-    return check(history, all);
+    return check(history, Guarantee.AT_LEAST_ONCE);
   }
 
-  private static Report check(History history, List<Pass> passes) {
+  private static Report apply(History history, List<Pass> passes) {
     Views views = new Views(history);
     List<Anomaly> anomalies = new ArrayList<>();
     for (Pass pass : passes) {

@@ -42,7 +42,11 @@ final class EndsOfLogs implements Pass {
             }
           }
           case Action.Work work -> learn(known, work, event);
-          case Action.Assign _, Action.Commit _, Action.FetchOffsets _, Action.Note _ -> {}
+          case Action.Assign _,
+              Action.Commit _,
+              Action.FetchOffsets _,
+              Action.Own _,
+              Action.Note _ -> {}
         }
       }
     }

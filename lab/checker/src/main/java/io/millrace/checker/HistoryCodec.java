@@ -17,6 +17,7 @@ public final class HistoryCodec {
   private static final byte FETCH = 4;
   private static final byte ENDS = 5;
   private static final byte NOTE = 6;
+  private static final byte OWN = 7;
 
   private static final byte WRITE = 1;
   private static final byte READ = 2;
@@ -50,6 +51,12 @@ public final class HistoryCodec {
         to.writeByte(ENDS);
         writeOffsets(ends.offsets(), to);
         to.writeBoolean(ends.isCommitted());
+      }
+      case Action.Own own -> {
+        to.writeByte(OWN);
+        to.writeUTF(own.group());
+        to.writeUTF(own.member());
+        to.writeInt(own.key());
       }
       case Action.Note note -> {
         to.writeByte(NOTE);
@@ -135,6 +142,7 @@ public final class HistoryCodec {
       case COMMIT -> new Action.Commit(from.readUTF(), readOffsets(from));
       case FETCH -> new Action.FetchOffsets(from.readUTF(), readOffsets(from));
       case ENDS -> new Action.EndOffsets(readOffsets(from), from.readBoolean());
+      case OWN -> new Action.Own(from.readUTF(), from.readUTF(), from.readInt());
       case NOTE -> new Action.Note(from.readUTF());
       default -> throw new IOException("not a history: unknown action " + kind);
     };

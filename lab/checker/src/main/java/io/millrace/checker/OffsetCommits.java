@@ -63,7 +63,11 @@ final class OffsetCommits implements Pass {
             }
           }
         }
-        case Action.Assign _, Action.FetchOffsets _, Action.EndOffsets _, Action.Note _ -> {}
+        case Action.Assign _,
+            Action.FetchOffsets _,
+            Action.EndOffsets _,
+            Action.Own _,
+            Action.Note _ -> {}
       }
     }
     return commits;

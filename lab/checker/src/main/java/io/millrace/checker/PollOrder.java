@@ -36,7 +36,11 @@ final class PollOrder implements Pass {
           }
         }
         case Work work -> check(views, operation, work, position, found);
-        case Action.Commit _, Action.FetchOffsets _, Action.EndOffsets _, Action.Note _ -> {}
+        case Action.Commit _,
+            Action.FetchOffsets _,
+            Action.EndOffsets _,
+            Action.Own _,
+            Action.Note _ -> {}
       }
     }
     return found;

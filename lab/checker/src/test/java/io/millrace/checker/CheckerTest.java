@@ -72,7 +72,14 @@ class CheckerTest {
   }
 
   private void finds(Kind... kinds) {
-    Report report = Checker.checkWithFinalReads(history);
+    assertKinds(Checker.checkWithFinalReads(history), kinds);
+  }
+
+  private void findsWith(Guarantee guarantee, Kind... kinds) {
+    assertKinds(Checker.check(history, guarantee), kinds);
+  }
+
+  private static void assertKinds(Report report, Kind... kinds) {
     assertThat(report.anomalies().stream().map(Anomaly::kind).distinct())
         .as("%s", report)
         .containsExactlyInAnyOrder(kinds);
@@ -347,7 +354,54 @@ class CheckerTest {
   }
 
   @Test
+  void twoMembersOwnAKey() {
+    begin(1, new Action.Own("g", "a", 0));
+    ok(2, new Action.Own("g", "b", 0));
+    end(1, Event.Type.OK, new Action.Own("g", "a", 0));
+    finds(Kind.TWO_OWNERS);
+  }
+
+  @Test
+  void ownersOfOtherKeysGroupsOrTimesDoNotConflict() {
+    begin(1, new Action.Own("g", "a", 0));
+    ok(2, new Action.Own("g", "b", 1));
+    ok(3, new Action.Own("h", "c", 0));
+    end(1, Event.Type.OK, new Action.Own("g", "a", 0));
+    ok(2, new Action.Own("g", "b", 0));
+    finds();
+  }
+
+  @Test
+  void aRemovedMemberMayNoticeAfterItsSuccessorHasBegun() {
+    begin(1, new Action.Own("g", "a", 0));
+    ok(2, new Action.Own("g", "b", 0));
+    end(1, Event.Type.INFO, new Action.Own("g", "a", 0));
+    finds();
+  }
+
+  @Test
+  void aRecordIsReceivedTwice() {
+    ok(1, send(100, 0));
+    ok(2, poll(0));
+    ok(3, poll(0));
+    findsWith(Guarantee.AT_LEAST_ONCE);
+    findsWith(Guarantee.AT_MOST_ONCE, Kind.READ_TWICE);
+    findsWith(Guarantee.EXACTLY_ONCE, Kind.READ_TWICE);
+  }
+
+  @Test
+  void aRecordIsNotReceived() {
+    ok(1, send(100, 0));
+    ok(1, send(101, 1));
+    ok(2, poll(1));
+    findsWith(Guarantee.AT_MOST_ONCE);
+    findsWith(Guarantee.AT_LEAST_ONCE, Kind.LOST_WRITE, Kind.UNSEEN);
+    findsWith(Guarantee.EXACTLY_ONCE, Kind.LOST_WRITE, Kind.UNSEEN);
+  }
+
+  @Test
   void historiesCanBeWrittenDown() throws Exception {
+    ok(3, new Action.Own("g", "a", 0));
     history.note(1, "broker 3 was killed");
     does(1, Event.Type.INFO, idempotent(3, -1, 3));
     ok(1, Work.transaction(w(0, 100, 0), r(1, 0, 200), new Mop.SentOffset("g", 0, 4)));
