@@ -1,6 +1,6 @@
 package io.millrace.interop;
 
-import io.millrace.interop.GroupRecorder.End;
+import io.millrace.interop.ClientRecorder.End;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /// A member of a group: Kafka's Java consumer on a thread of its own, which reports its partitions
-/// and records to a [GroupRecorder].
+/// and records to a [ClientRecorder].
 public final class GroupMember implements AutoCloseable {
   /// When a member commits what it polled.
   public enum Commits {
@@ -41,7 +41,7 @@ public final class GroupMember implements AutoCloseable {
 
   private final String name;
   private final KafkaConsumer<String, String> consumer;
-  private final GroupRecorder recorder;
+  private final ClientRecorder recorder;
   private final Commits commits;
   private final Thread thread;
   private final AtomicReference<Ending> ending = new AtomicReference<>();
@@ -50,7 +50,7 @@ public final class GroupMember implements AutoCloseable {
   private GroupMember(
       String name,
       KafkaConsumer<String, String> consumer,
-      GroupRecorder recorder,
+      ClientRecorder recorder,
       Commits commits,
       BiConsumer<KafkaConsumer<String, String>, ConsumerRebalanceListener> subscribe) {
     this.name = name;
@@ -64,7 +64,7 @@ public final class GroupMember implements AutoCloseable {
   public static GroupMember of(
       String name,
       KafkaConsumer<String, String> consumer,
-      GroupRecorder recorder,
+      ClientRecorder recorder,
       Commits commits,
       String topic) {
     return new GroupMember(
@@ -81,7 +81,7 @@ public final class GroupMember implements AutoCloseable {
   public static GroupMember of(
       String name,
       KafkaConsumer<String, String> consumer,
-      GroupRecorder recorder,
+      ClientRecorder recorder,
       BiConsumer<KafkaConsumer<String, String>, ConsumerRebalanceListener> subscribe) {
     return new GroupMember(name, consumer, recorder, Commits.AFTER, subscribe);
   }
@@ -98,8 +98,7 @@ public final class GroupMember implements AutoCloseable {
           continue;
         }
         records.forEach(
-            record ->
-                recorder.delivered(name, record.topic(), record.partition(), record.offset()));
+            record -> recorder.delivered(record.topic(), record.partition(), record.offset()));
         if (commits == Commits.AFTER && !records.isEmpty()) {
           commit();
         }
@@ -107,7 +106,7 @@ public final class GroupMember implements AutoCloseable {
     } catch (RuntimeException e) {
       failure.set(e);
       if (!(e instanceof FencedInstanceIdException)) {
-        recorder.violation("member " + name + " ended: " + e);
+        recorder.failed("member " + name + " ended: " + e);
       }
     } finally {
       close(ending.get() == Ending.CRASH);

@@ -1,19 +1,11 @@
 package io.millrace.interop;
 
-import io.millrace.checker.Action;
-import io.millrace.checker.Checker;
-import io.millrace.checker.Event;
-import io.millrace.checker.History;
-import io.millrace.checker.Mop;
 import io.millrace.nodes.NodeProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.SplittableRandom;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -42,9 +34,7 @@ public final class KillRun {
   private final String topic;
   private final Fault fault;
   private final SplittableRandom random;
-  private final Queue<Mop.Write> acknowledged = new ConcurrentLinkedQueue<>();
-  private final Queue<String> failures = new ConcurrentLinkedQueue<>();
-  private final AtomicLongArray acknowledgedCounts = new AtomicLongArray(PARTITIONS);
+  private final ClientRecorder recorder = new ClientRecorder();
   private final AtomicBoolean stopped = new AtomicBoolean();
 
   /// @param topic does not exist yet
@@ -71,7 +61,12 @@ public final class KillRun {
     return new KillRun(new KafkaClients(broker.bootstrap()), "killed", kill, seed);
   }
 
-  /// Runs the load, and checks it after each fault.
+  /// The recorder of the producer, to which a group that reads the topic may report too.
+  public ClientRecorder recorder() {
+    return recorder;
+  }
+
+  /// Runs the load with the faults, and has the checker judge the topic.
   ///
   /// @param rounds how often the fault strikes
   /// @param recordsBetween the maximum number of records that every partition gets before it does
@@ -93,7 +88,7 @@ public final class KillRun {
             "max.block.ms",
             120_000)) {
       Thread load = Thread.ofPlatform().name("load").start(() -> send(producer));
-      for (int round = 0; round < rounds && failures.isEmpty(); round++) {
+      for (int round = 0; round < rounds && !hasFailed(); round++) {
         awaitMore(random.nextInt(100, recordsBetween));
         restarts.add(fault.strike(this, round));
       }
@@ -101,31 +96,24 @@ public final class KillRun {
       stopped.set(true);
       load.join();
     }
-    return new Report(acknowledged.size(), restarts, violations());
+    // After a failure the broker may be unable to serve a final read.
+    List<String> violations =
+        hasFailed() ? recorder.failures() : recorder.checkLog(clients.readAll(topic));
+    return new Report(recorder.acknowledgedCount(), restarts, violations);
   }
 
   private void send(KafkaProducer<String, String> producer) {
     String filling = "x".repeat(VALUE_BYTES);
-    for (long number = 0; !stopped.get() && failures.isEmpty(); number++) {
-      long sent = number;
+    for (long number = 0; !stopped.get() && !hasFailed(); number++) {
       int partition = (int) (number % PARTITIONS);
 
       try {
         var _ =
             producer.send(
                 new ProducerRecord<>(topic, partition, Long.toString(number), filling),
-                (metadata, e) -> {
-                  if (e != null) {
-                    failures.add("record " + sent + " on partition " + partition + ": " + e);
-                  } else {
-                    acknowledged.add(
-                        new Mop.Write(
-                            partition, sent, metadata.offset(), 0, (int) (sent / PARTITIONS)));
-                    acknowledgedCounts.incrementAndGet(partition);
-                  }
-                });
+                recorder.onSent(number));
       } catch (RuntimeException e) {
-        failures.add("send of record " + number + ": " + e);
+        recorder.failed("send of record " + number + ": " + e);
       }
     }
   }
@@ -134,14 +122,17 @@ public final class KillRun {
   /// violation.
   public void awaitMore(int count) throws InterruptedException {
     long deadlineNs = System.nanoTime() + PROGRESS_LIMIT.toNanos();
-    long[] wanted = IntStream.range(0, PARTITIONS).mapToLong(acknowledgedCounts::get).toArray();
+    long[] wanted =
+        IntStream.range(0, PARTITIONS)
+            .mapToLong(i -> recorder.acknowledgedCount(topic, i))
+            .toArray();
     for (int i = 0; i < PARTITIONS; i++) {
       wanted[i] += count;
-      while (acknowledgedCounts.get(i) < wanted[i] && failures.isEmpty()) {
+      while (recorder.acknowledgedCount(topic, i) < wanted[i] && !hasFailed()) {
         if (System.nanoTime() > deadlineNs) {
-          failures.add(
+          recorder.failed(
               "%d records of partition %d acknowledged, not %d within %s"
-                  .formatted(acknowledgedCounts.get(i), i, wanted[i], PROGRESS_LIMIT));
+                  .formatted(recorder.acknowledgedCount(topic, i), i, wanted[i], PROGRESS_LIMIT));
           return;
         }
         Thread.sleep(1);
@@ -149,29 +140,7 @@ public final class KillRun {
     }
   }
 
-  /// Every send was acknowledged or is in `failures`, so the checker knows all writes.
-  private List<String> violations() {
-    if (!failures.isEmpty()) {
-      return failures.stream().limit(20).toList();
-    }
-    History history = new History();
-    // The writes count as concurrent: their sequence numbers give their order.
-    List<Mop.Write> writes = List.copyOf(acknowledged);
-    for (int i = 0; i < writes.size(); i++) {
-      history.invoke(0, i + 1, Action.Work.send(writes.get(i)));
-    }
-    for (int i = 0; i < writes.size(); i++) {
-      history.complete(0, i + 1, Event.Type.OK, Action.Work.send(writes.get(i)));
-    }
-    history.invoke(0, 0, Action.Work.poll());
-    Mop.Read[] reads =
-        clients.readAll(topic).stream()
-            .map(
-                record ->
-                    new Mop.Read(record.partition(), record.offset(), Long.parseLong(record.key())))
-            .toArray(Mop.Read[]::new);
-    history.complete(0, 0, Event.Type.OK, Action.Work.poll(reads));
-    var report = Checker.checkWithFinalReads(history);
-    return report.isClean() ? List.of() : List.of(report.toString());
+  private boolean hasFailed() {
+    return !recorder.failures().isEmpty();
   }
 }

@@ -2,12 +2,11 @@ package io.millrace.interop;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /// A producer that keeps writing numbers to all partitions of a topic, some thousand a second, and
-/// tells a [GroupRecorder] what was acknowledged. It waits for a broker that is down.
+/// tells a [ClientRecorder] what was acknowledged. It waits for a broker that is down.
 public final class NumberStream implements AutoCloseable {
   private static final int RECORDS_PER_PAUSE = 4;
 
@@ -15,12 +14,11 @@ public final class NumberStream implements AutoCloseable {
   private final KafkaProducer<String, String> producer;
   private final String topic;
   private final int partitions;
-  private final GroupRecorder recorder;
+  private final ClientRecorder recorder;
   private final Thread thread;
   private final AtomicBoolean stopped = new AtomicBoolean();
-  private final AtomicLong acknowledgedCount = new AtomicLong();
 
-  public NumberStream(KafkaClients clients, String topic, int partitions, GroupRecorder recorder) {
+  public NumberStream(KafkaClients clients, String topic, int partitions, ClientRecorder recorder) {
     this(clients, topic, partitions, recorder, RECORDS_PER_PAUSE);
   }
 
@@ -29,7 +27,7 @@ public final class NumberStream implements AutoCloseable {
       KafkaClients clients,
       String topic,
       int partitions,
-      GroupRecorder recorder,
+      ClientRecorder recorder,
       int recordsPerPause) {
     this.recordsPerPause = recordsPerPause;
     this.producer =
@@ -47,14 +45,7 @@ public final class NumberStream implements AutoCloseable {
             producer.send(
                 new ProducerRecord<>(
                     topic, (int) (number % partitions), null, Long.toString(number)),
-                (metadata, e) -> {
-                  if (e != null) {
-                    recorder.violation("producer: " + e);
-                  } else {
-                    recorder.acknowledged(topic, metadata.partition(), metadata.offset());
-                    acknowledgedCount.incrementAndGet();
-                  }
-                });
+                recorder.onSent(number));
         if (number % recordsPerPause == 0) {
           Thread.sleep(Duration.ofMillis(1));
         }
@@ -62,7 +53,7 @@ public final class NumberStream implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      recorder.violation("producer: " + e);
+      recorder.failed("producer: " + e);
     }
   }
 
@@ -73,7 +64,7 @@ public final class NumberStream implements AutoCloseable {
     stopped.set(true);
     thread.join();
     producer.flush();
-    return acknowledgedCount.get();
+    return recorder.acknowledgedCount();
   }
 
   @Override

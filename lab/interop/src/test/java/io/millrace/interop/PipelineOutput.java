@@ -1,12 +1,6 @@
 package io.millrace.interop;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
 /// What the workers of a [Pipeline] have written.
@@ -45,17 +39,8 @@ public record PipelineOutput(KafkaClients clients, String source, String sink, i
 
   /// The sink holds `f` of the source, record for record.
   public void assertIsImage() {
-    Map<Integer, List<String>> input = new TreeMap<>();
-    for (ConsumerRecord<String, String> record : clients.readAll(source)) {
-      input
-          .computeIfAbsent(record.partition(), _ -> new ArrayList<>())
-          .add(Pipeline.f(record.value()));
-    }
-    Map<Integer, List<String>> output = new TreeMap<>();
-    for (ConsumerRecord<String, String> record :
-        clients.readAll(sink, "isolation.level", "read_committed")) {
-      output.computeIfAbsent(record.partition(), _ -> new ArrayList<>()).add(record.value());
-    }
-    assertThat(output).isEqualTo(input);
+    new TextHistory(clients.readAll(sink, "isolation.level", "read_committed"))
+        .copiedFrom(clients.readAll(source), Pipeline::f)
+        .assertLogIsExact();
   }
 }

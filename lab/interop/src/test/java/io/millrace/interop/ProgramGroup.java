@@ -2,6 +2,7 @@ package io.millrace.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.checker.Guarantee;
 import io.millrace.nodes.NodeProcess;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,18 +16,18 @@ public final class ProgramGroup {
   /// Starts a member that subscribes to the topic in the group of the same name, and reports its
   /// partitions and records to the recorder.
   public interface Program {
-    LineProcess start(String name, String topic, GroupRecorder recorder) throws Exception;
+    LineProcess start(String name, String topic, ClientRecorder recorder) throws Exception;
   }
 
   private record Member(String name, LineProcess process) {}
 
   private final NodeProcess broker;
-  private final GroupRecorder recorder;
+  private final ClientRecorder recorder;
   private final Program program;
   private final String topic;
   private final List<Member> members = new ArrayList<>();
 
-  public ProgramGroup(NodeProcess broker, GroupRecorder recorder, Program program, String topic) {
+  public ProgramGroup(NodeProcess broker, ClientRecorder recorder, Program program, String topic) {
     this.broker = broker;
     this.recorder = recorder;
     this.program = program;
@@ -64,15 +65,15 @@ public final class ProgramGroup {
       join("d");
       awaitShared();
       numbers.finish();
-      await("every record came", () -> recorder.missing().size() <= droppedByLeaving);
+      await("every record came", () -> recorder.undeliveredCount() <= droppedByLeaving);
     } finally {
       members.forEach(member -> member.process().close());
     }
-    assertThat(recorder.violations()).isEmpty();
+    assertThat(recorder.checkGroup(Guarantee.AT_LEAST_ONCE, droppedByLeaving)).isEmpty();
   }
 
   private void ended(Member member) {
-    recorder.endedAll(member.name(), GroupRecorder.End.DIED, System.nanoTime());
+    recorder.endedAll(member.name(), ClientRecorder.End.DIED, System.nanoTime());
   }
 
   private void join(String name) throws Exception {
@@ -95,7 +96,7 @@ public final class ProgramGroup {
       KafkaClients.await(what, condition);
     } catch (AssertionError e) {
       var said = new StringBuilder(e.getMessage());
-      said.append("; missing: ").append(recorder.missing());
+      said.append("; so far: ").append(recorder.checkGroup(Guarantee.AT_LEAST_ONCE));
       for (Member member : members) {
         said.append("\n").append(member.name()).append(" owns ");
         said.append(recorder.ownedBy(member.name())).append(" and said:\n");

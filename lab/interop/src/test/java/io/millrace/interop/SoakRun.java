@@ -2,6 +2,7 @@ package io.millrace.interop;
 
 import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
+import io.millrace.checker.Report;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeProcess;
 import java.io.IOException;
@@ -41,7 +42,7 @@ final class SoakRun {
   private static final List<String> CLIENTS = List.of("java", "kcat", "kafkajs", "confluent");
 
   private final Path programs = Repository.find().root().resolve("lab/interop/target/soak-clients");
-  private final Map<String, SoakTally> tallies = new LinkedHashMap<>();
+  private final Map<String, SoakRecorder> recorders = new LinkedHashMap<>();
   private final Map<String, LineProcess> running = new LinkedHashMap<>();
 
   private SoakRun() {}
@@ -82,9 +83,9 @@ final class SoakRun {
     for (String client : clients) {
       String topic = "soak-" + client;
       new KafkaClients(bootstrap).createTopic(topic, 6);
-      SoakTally tally = new SoakTally();
-      tallies.put(client, tally);
-      running.put(client, start(client, bootstrap, topic, tally));
+      SoakRecorder recorder = new SoakRecorder();
+      recorders.put(client, recorder);
+      running.put(client, start(client, bootstrap, topic, recorder));
     }
     long endNanos = System.nanoTime() + length.toNanos();
     for (int round = 0; ; round++) {
@@ -139,10 +140,11 @@ final class SoakRun {
 
   private boolean judge() {
     boolean isFine = true;
-    for (Map.Entry<String, SoakTally> client : tallies.entrySet()) {
-      System.out.printf("%s: %s%n", client.getKey(), client.getValue().report());
-      for (String violation : client.getValue().violations()) {
-        System.out.println("    VIOLATION " + violation);
+    for (Map.Entry<String, SoakRecorder> client : recorders.entrySet()) {
+      System.out.printf("%s: %s%n", client.getKey(), client.getValue().summary());
+      Report report = client.getValue().check();
+      if (!report.isClean()) {
+        System.out.println("    VIOLATION " + report);
         isFine = false;
       }
     }
@@ -150,20 +152,21 @@ final class SoakRun {
     return isFine;
   }
 
-  private LineProcess start(String client, String bootstrap, String topic, SoakTally tally)
+  private LineProcess start(String client, String bootstrap, String topic, SoakRecorder recorder)
       throws IOException {
     return switch (client) {
-      case "java" -> LineProcess.java(SoakClient.class, List.of(bootstrap, topic), tally::line);
-      case "kcat" -> program(tally, "bash", "kcat.sh", bootstrap, topic);
-      default -> program(tally, "node", "client.js", client, bootstrap, topic);
+      case "java" -> LineProcess.java(SoakClient.class, List.of(bootstrap, topic), recorder::line);
+      case "kcat" -> program(recorder, "bash", "kcat.sh", bootstrap, topic);
+      default -> program(recorder, "node", "client.js", client, bootstrap, topic);
     };
   }
 
-  private LineProcess program(SoakTally tally, String interpreter, String file, String... arguments)
+  private LineProcess program(
+      SoakRecorder recorder, String interpreter, String file, String... arguments)
       throws IOException {
     var command = new ArrayList<String>(List.of(interpreter, programs.resolve(file).toString()));
     command.addAll(List.of(arguments));
-    return LineProcess.start(command, tally::line, _ -> {});
+    return LineProcess.start(command, recorder::line, _ -> {});
   }
 
   /// Copies the programs, and has npm install what those for Node.js need.

@@ -1,8 +1,8 @@
 package io.millrace.interop.clients;
 
 import io.millrace.interop.BrokerProcessExtension;
-import io.millrace.interop.GroupRecorder;
-import io.millrace.interop.GroupRecorder.End;
+import io.millrace.interop.ClientRecorder;
+import io.millrace.interop.ClientRecorder.End;
 import io.millrace.interop.KafkaJs;
 import io.millrace.interop.LineProcess;
 import io.millrace.interop.ProgramGroup;
@@ -31,11 +31,11 @@ final class KafkaJsGroupTest {
   @Test
   void everyRecordIsDeliveredWhileMembersComeAndGo() throws Exception {
     new ProgramGroup(
-            BROKER.process(), new GroupRecorder(), KafkaJsGroupTest::start, "kafkajs-group")
+            BROKER.process(), new ClientRecorder(), KafkaJsGroupTest::start, "kafkajs-group")
         .run(true, 0);
   }
 
-  private static LineProcess start(String name, String topic, GroupRecorder recorder)
+  private static LineProcess start(String name, String topic, ClientRecorder recorder)
       throws Exception {
     return LineProcess.start(
         List.of("node", member.toString(), BROKER.bootstrap(), topic, topic, "4000"),
@@ -43,11 +43,11 @@ final class KafkaJsGroupTest {
         _ -> {});
   }
 
-  private static void told(String name, String topic, String[] words, GroupRecorder recorder) {
+  private static void told(String name, String topic, String[] words, ClientRecorder recorder) {
     long atNs = Long.parseLong(words[0]);
     switch (words[1]) {
       case "record" ->
-          recorder.delivered(name, topic, Integer.parseInt(words[2]), Long.parseLong(words[3]));
+          recorder.delivered(topic, Integer.parseInt(words[2]), Long.parseLong(words[3]));
       case "revoked" -> recorder.endedAll(name, End.REVOKED, atNs);
       case "assigned" -> {
         // A member that the group has removed rejoins without a revocation.
@@ -58,7 +58,7 @@ final class KafkaJsGroupTest {
                 .toList();
         recorder.assigned(name, partitions, atNs);
       }
-      default -> recorder.violation("member " + name + " said: " + String.join(" ", words));
+      default -> recorder.failed("member " + name + " said: " + String.join(" ", words));
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.millrace.interop.clients;
 
 import io.millrace.interop.BrokerProcessExtension;
-import io.millrace.interop.GroupRecorder;
-import io.millrace.interop.GroupRecorder.End;
+import io.millrace.interop.ClientRecorder;
+import io.millrace.interop.ClientRecorder.End;
 import io.millrace.interop.KcatRoundTrip;
 import io.millrace.interop.LineProcess;
 import io.millrace.interop.ProgramGroup;
@@ -35,13 +35,13 @@ final class KcatGroupTest {
   void everyRecordIsDeliveredWhileMembersComeAndGo() throws Exception {
     KcatRoundTrip.checkInstalled();
     new ProgramGroup(
-            BROKER.process(), new GroupRecorder(READ_SLACK), KcatGroupTest::start, "kcat-group")
+            BROKER.process(), new ClientRecorder(READ_SLACK), KcatGroupTest::start, "kcat-group")
         // kcat exits when its broker is gone; when told to exit, it drops a record that it has just
         // fetched.
         .run(false, 1);
   }
 
-  private static LineProcess start(String name, String topic, GroupRecorder recorder)
+  private static LineProcess start(String name, String topic, ClientRecorder recorder)
       throws Exception {
     return LineProcess.start(
         List.of(
@@ -62,16 +62,16 @@ final class KcatGroupTest {
             "-X",
             "reconnect.backoff.max.ms=500",
             topic),
-        line -> delivered(name, line, recorder),
+        line -> delivered(line, recorder),
         line -> rebalanced(name, line, recorder));
   }
 
-  private static void delivered(String name, String line, GroupRecorder recorder) {
+  private static void delivered(String line, ClientRecorder recorder) {
     String[] parts = line.split(" ", -1);
-    recorder.delivered(name, parts[0], Integer.parseInt(parts[1]), Long.parseLong(parts[2]));
+    recorder.delivered(parts[0], Integer.parseInt(parts[1]), Long.parseLong(parts[2]));
   }
 
-  private static void rebalanced(String name, String line, GroupRecorder recorder) {
+  private static void rebalanced(String name, String line, ClientRecorder recorder) {
     Matcher rebalanced = REBALANCED.matcher(line);
     if (!rebalanced.matches()) {
       return;

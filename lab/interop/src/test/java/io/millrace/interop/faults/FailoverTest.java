@@ -3,8 +3,9 @@ package io.millrace.interop.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bench.ClusterView;
+import io.millrace.checker.Guarantee;
+import io.millrace.interop.ClientRecorder;
 import io.millrace.interop.GroupMember;
-import io.millrace.interop.GroupRecorder;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.KcatRoundTrip;
 import io.millrace.interop.KillRun;
@@ -12,6 +13,7 @@ import io.millrace.interop.NumberStream;
 import io.millrace.interop.Pipeline;
 import io.millrace.interop.PipelineOutput;
 import io.millrace.interop.TestCluster;
+import io.millrace.interop.TextHistory;
 import io.millrace.interop.groups.GroupTest.Protocol;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -111,21 +113,20 @@ final class FailoverTest {
           CLUSTER.node(round + 1).stop();
           return timeOf(() -> comeBack(round + 1, "rolled"));
         };
-    var recorder = new GroupRecorder();
+    var run = new KillRun(clients, "rolled", roll, seed);
+    ClientRecorder recorder = run.recorder();
     try (var _ = reader("reader-1", recorder);
         var _ = reader("reader-2", recorder)) {
-      KillRun.Report report =
-          new KillRun(clients, "rolled", roll, seed).run(ClusterView.NODES, RECORDS_BETWEEN);
+      KillRun.Report report = run.run(ClusterView.NODES, RECORDS_BETWEEN);
 
       assertThat(report.violations()).as("seed %d, %s", seed, CLUSTER.outputTails()).isEmpty();
       KafkaClients.await(
           "every record came", () -> recorder.deliveredCount() >= report.acknowledged());
     }
-    assertThat(recorder.doubled()).isEmpty();
-    assertThat(recorder.violations()).isEmpty();
+    assertThat(recorder.checkGroup(Guarantee.EXACTLY_ONCE)).isEmpty();
   }
 
-  private GroupMember reader(String name, GroupRecorder recorder) {
+  private GroupMember reader(String name, ClientRecorder recorder) {
     var consumer =
         Protocol.CONSUMER.consumer(
             clients, "rolled", "enable.auto.commit", false, "allow.auto.create.topics", false);
@@ -162,9 +163,7 @@ final class FailoverTest {
 
     assertThat(kcat.waitFor()).as(output).isZero();
     comeBack(2, "kcat");
-    assertThat(clients.readAll("kcat"))
-        .extracting(ConsumerRecord::value)
-        .containsExactlyElementsOf(written);
+    new TextHistory(clients.readAll("kcat")).writtenInOrder(0, written).assertLogIsExact();
   }
 
   private static void write(BufferedWriter lines, List<String> written) throws IOException {
@@ -180,7 +179,7 @@ final class FailoverTest {
     clients.createTopic("in", PARTITIONS);
     clients.createTopic("out", PARTITIONS);
     var output = new PipelineOutput(clients, "in", "out", PARTITIONS);
-    var recorder = new GroupRecorder();
+    var recorder = new ClientRecorder();
     var workers = new ArrayList<Pipeline>();
     try (var numbers = new NumberStream(clients, "in", PARTITIONS, recorder, 1)) {
       workers.add(new Pipeline(clients, Protocol.CONSUMER, "worker-1", "in", "out"));
@@ -198,7 +197,7 @@ final class FailoverTest {
     }
 
     assertThat(workers).allSatisfy(worker -> assertThat(worker.failure()).isNull());
-    assertThat(recorder.violations()).isEmpty();
+    assertThat(recorder.failures()).isEmpty();
     output.assertIsImage();
   }
 

@@ -1,15 +1,13 @@
 package io.millrace.interop.groups;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.millrace.interop.BrokerProcessExtension;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.LineProcess;
+import io.millrace.interop.TextHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -57,7 +55,7 @@ final class CopierTest {
       var partitions = KafkaClients.partitions(output, PARTITIONS);
       reader.assign(partitions);
       reader.seekToBeginning(partitions);
-      var copied = new TreeMap<Integer, List<String>>();
+      var copied = new ArrayList<ConsumerRecord<String, String>>();
       for (int i = 0; i < PARTITIONS; i++) {
         copiers.add(copier(groupMode, input, output, i));
       }
@@ -70,9 +68,9 @@ final class CopierTest {
       BROKER.process().awaitReady();
       await(copied, reader, RECORDS, copiers, again);
 
-      Map<Integer, List<String>> original = new TreeMap<>();
-      clients.readAll(input).forEach(record -> add(original, record));
-      assertThat(copied).isEqualTo(original);
+      new TextHistory(copied)
+          .copiedFrom(clients.readAll(input), UnaryOperator.identity())
+          .assertLogIsExact();
     } finally {
       copiers.forEach(LineProcess::close);
     }
@@ -112,14 +110,14 @@ final class CopierTest {
   }
 
   private static void await(
-      Map<Integer, List<String>> copied,
+      List<ConsumerRecord<String, String>> copied,
       KafkaConsumer<String, String> reader,
       int count,
       List<LineProcess> copiers,
       Starter again)
       throws Exception {
     long deadlineNs = System.nanoTime() + LIMIT.toNanos();
-    while (copied.values().stream().mapToInt(List::size).sum() < count) {
+    while (copied.size() < count) {
       if (System.nanoTime() > deadlineNs) {
         throw new AssertionError(
             "not %d records within %s; the copiers said:\n%s\nand\n%s"
@@ -130,12 +128,8 @@ final class CopierTest {
           copiers.set(i, again.start(i));
         }
       }
-      reader.poll(Duration.ofMillis(100)).forEach(record -> add(copied, record));
+      reader.poll(Duration.ofMillis(100)).forEach(copied::add);
     }
-  }
-
-  private static void add(Map<Integer, List<String>> lists, ConsumerRecord<String, String> record) {
-    lists.computeIfAbsent(record.partition(), _ -> new ArrayList<>()).add(record.value());
   }
 
   private void fill(String topic) {

@@ -2,10 +2,11 @@ package io.millrace.interop.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.checker.Guarantee;
 import io.millrace.interop.BrokerProcessExtension;
+import io.millrace.interop.ClientRecorder;
 import io.millrace.interop.GroupMember;
 import io.millrace.interop.GroupMember.Commits;
-import io.millrace.interop.GroupRecorder;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.NumberStream;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ public final class GroupTest {
   }
 
   private final KafkaClients clients = BROKER.clients();
-  private final GroupRecorder recorder = new GroupRecorder();
+  private final ClientRecorder recorder = new ClientRecorder();
 
   /// Members join, leave, vanish and come back while records are written, and the broker is killed.
   @ParameterizedTest
@@ -119,14 +120,15 @@ public final class GroupTest {
 
       if (commits == Commits.BEFORE) {
         KafkaClients.await("lag is gone", () -> isCaughtUp(topic, topic));
-        assertThat(recorder.doubled()).isEmpty();
       } else {
-        KafkaClients.await("every record came", () -> recorder.missing().isEmpty());
+        KafkaClients.await("every record came", () -> recorder.undeliveredCount() == 0);
       }
     } finally {
       closeAll(members);
     }
-    assertThat(recorder.violations()).isEmpty();
+    Guarantee guarantee =
+        commits == Commits.BEFORE ? Guarantee.AT_MOST_ONCE : Guarantee.AT_LEAST_ONCE;
+    assertThat(recorder.checkGroup(guarantee)).isEmpty();
   }
 
   /// A group moves from one protocol to the other member by member, and back.
@@ -157,11 +159,11 @@ public final class GroupTest {
       assertThat(groupType(topic)).isEqualTo("Classic");
       awaitDeliveries();
       numbers.finish();
-      KafkaClients.await("every record came", () -> recorder.missing().isEmpty());
+      KafkaClients.await("every record came", () -> recorder.undeliveredCount() == 0);
     } finally {
       closeAll(members);
     }
-    assertThat(recorder.violations()).isEmpty();
+    assertThat(recorder.checkGroup(Guarantee.AT_LEAST_ONCE)).isEmpty();
   }
 
   private String groupType(String group) throws Exception {
@@ -202,7 +204,7 @@ public final class GroupTest {
     } finally {
       closeAll(members);
     }
-    assertThat(recorder.violations()).isEmpty();
+    assertThat(recorder.checkGroup(Guarantee.AT_LEAST_ONCE)).isEmpty();
   }
 
   /// With a duplicate instance id, the classic protocol fences the older member and the consumer
@@ -212,7 +214,7 @@ public final class GroupTest {
   void twoStaticMembersOfOneNameAreNotBothInTheGroup(Protocol protocol) throws Exception {
     String topic = "namesakes-" + protocol;
     clients.createTopic(topic, 1);
-    var others = new GroupRecorder();
+    var others = new ClientRecorder();
     GroupMember first = joinStatic("first", protocol, topic, "same");
     KafkaClients.await("it is in", () -> !recorder.ownedBy("first").isEmpty());
     GroupMember second =
@@ -278,7 +280,7 @@ public final class GroupTest {
     } finally {
       closeAll(members);
     }
-    assertThat(recorder.violations()).isEmpty();
+    assertThat(recorder.checkGroup(Guarantee.AT_LEAST_ONCE)).isEmpty();
   }
 
   @ParameterizedTest
@@ -304,7 +306,7 @@ public final class GroupTest {
     } finally {
       closeAll(members);
     }
-    assertThat(recorder.violations()).isEmpty();
+    assertThat(recorder.checkGroup(Guarantee.AT_LEAST_ONCE)).isEmpty();
   }
 
   private GroupMember join(String name, Protocol protocol, Commits commits, String topic) {

@@ -3,7 +3,7 @@ package io.millrace.interop.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.interop.BrokerProcessExtension;
-import io.millrace.interop.GroupRecorder;
+import io.millrace.interop.ClientRecorder;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.NumberStream;
 import io.millrace.interop.Pipeline;
@@ -49,7 +49,7 @@ final class PipelineTest {
     clients.createTopic(source, PARTITIONS);
     clients.createTopic(sink, PARTITIONS);
     var output = new PipelineOutput(clients, source, sink, PARTITIONS);
-    var recorder = new GroupRecorder();
+    var recorder = new ClientRecorder();
     var workers = new ArrayList<Pipeline>();
     try (var numbers = new NumberStream(clients, source, PARTITIONS, recorder, 1)) {
       workers.add(worker(protocol, source, sink, 1));
@@ -73,7 +73,7 @@ final class PipelineTest {
     }
 
     assertThat(workers).allSatisfy(worker -> assertThat(worker.failure()).isNull());
-    assertThat(recorder.violations()).isEmpty();
+    assertThat(recorder.failures()).isEmpty();
     output.assertIsImage();
   }
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.bench.BrokerKind;
 import io.millrace.bench.peer.Repository;
+import io.millrace.checker.Guarantee;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.LineProcess;
 import io.millrace.interop.Shell;
+import io.millrace.interop.TextHistory;
 import io.millrace.interop.WordCountApp;
 import io.millrace.nodes.LocalCluster;
 import java.io.IOException;
@@ -116,15 +118,19 @@ final class MoveFromKafkaTest {
               Stream.concat(before.readBy(group).stream(), after.readBy(group).stream())
                   .collect(Collectors.toSet())
                   .containsAll(due));
-      assertThat(after.readBy(group))
-          .as("read twice by %s", group)
-          .doesNotContainAnyElementsOf(before.readBy(group));
     }
     after.stop();
     List<String> acked = Stream.concat(before.acked.stream(), after.acked.stream()).toList();
-    assertThat(new KafkaClients(ours.bootstrap()).readAll(SteadyClients.TOPIC))
-        .extracting(ConsumerRecord::value)
-        .containsExactlyInAnyOrderElementsOf(acked);
+    TextHistory history =
+        new TextHistory(new KafkaClients(ours.bootstrap()).readAll(SteadyClients.TOPIC))
+            .written(acked);
+    history.assertLogIsExact();
+    for (String group : SteadyClients.GROUPS) {
+      // A kill may repeat records for a member, but the move from one member to the other must not.
+      List<String> read =
+          Stream.of(before, after).flatMap(side -> side.readBy(group).stream().distinct()).toList();
+      history.assertDelivered(group, read, Guarantee.AT_MOST_ONCE);
+    }
     try (LineProcess _ = streams(ours, folder.resolve("state2"))) {
       KafkaClients.await("Streams has counted all", () -> counts(ours).size() >= 2 * acked.size());
       Map<String, Long> seen = new HashMap<>();
