@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// The brokers that are compared, each with its durability mode.
 public enum BrokerKind {
@@ -31,7 +32,7 @@ public enum BrokerKind {
 
   /// Gives the internal topics of groups, transactions and share groups three replicas, like all
   /// others.
-  private static final Map<String, String> REPLICATED_STATE =
+  public static final Map<String, String> REPLICATED_STATE =
       Map.of(
           "offsets.topic.replication.factor",
           "3",
@@ -93,7 +94,17 @@ public enum BrokerKind {
       Map<String, String> settings,
       Map<String, String> environment)
       throws IOException {
-    NodeAddress address = NodeAddress.free(1).getFirst();
+    return create(repository, NodeAddress.free(1).getFirst(), folder, settings, environment);
+  }
+
+  /// The same at a given address.
+  public NodeProcess create(
+      Repository repository,
+      NodeAddress address,
+      Path folder,
+      Map<String, String> settings,
+      Map<String, String> environment)
+      throws IOException {
     var all = new TreeMap<>(settings());
     all.putAll(settings);
     Files.createDirectories(folder);
@@ -122,12 +133,26 @@ public enum BrokerKind {
       Map<String, String> settings,
       Map<String, String> environment)
       throws IOException {
-    List<NodeAddress> cluster = NodeAddress.free(ClusterView.NODES);
+    var all = new TreeMap<>(REPLICATED_STATE);
+    all.putAll(settings);
+    return createCluster(
+        repository, NodeAddress.free(ClusterView.NODES), folder, _ -> all, environment);
+  }
+
+  /// The same with a node at each address, settings for each node, and no [#REPLICATED_STATE].
+  public LocalCluster createCluster(
+      Repository repository,
+      List<NodeAddress> cluster,
+      Path folder,
+      Function<NodeAddress, Map<String, String>> settings,
+      Map<String, String> environment)
+      throws IOException {
     List<NodeProcess> nodes = new ArrayList<>();
     for (NodeAddress address : cluster) {
-      var all = new TreeMap<>(REPLICATED_STATE);
-      all.putAll(settings());
-      settings.forEach((name, value) -> all.put(name, value.replace("{id}", address.id() + "")));
+      var all = new TreeMap<>(settings());
+      settings
+          .apply(address)
+          .forEach((name, value) -> all.put(name, value.replace("{id}", address.id() + "")));
       Path own = Files.createDirectories(folder.resolve("node-" + address.id()));
       nodes.add(process(address, member(repository, address, cluster, own, all), own, environment));
     }

@@ -76,9 +76,14 @@ public final class BrokerProcessExtension implements BeforeAllCallback, AfterAll
   private static NodeProcess create(
       Repository repository, BrokerKind kind, String name, Map<String, String> settings)
       throws IOException {
-    Path folder = repository.root().resolve("lab/interop/target/brokers").resolve(name);
+    return kind.create(repository, emptyFolder(name), settings);
+  }
+
+  /// Returns a folder under `target/brokers`, without what an earlier run has left in it.
+  public static Path emptyFolder(String name) throws IOException {
+    Path folder = Repository.find().root().resolve("lab/interop/target/brokers").resolve(name);
     deleteRecursively(folder);
-    return kind.create(repository, folder, settings);
+    return Files.createDirectories(folder);
   }
 
   public static BrokerKind kind() {

@@ -3,7 +3,6 @@ package io.millrace.interop;
 import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
 import io.millrace.checker.Report;
-import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,10 +64,10 @@ final class SoakRun {
         return run(length, List.of(broker), broker.bootstrap(), clients);
       }
     }
-    Path folder = Repository.find().root().resolve("lab/interop/target/brokers/Soak-3");
-    BrokerProcessExtension.deleteRecursively(folder);
-    try (LocalCluster cluster =
-        BrokerProcessExtension.kind().createCluster(Repository.find(), folder, settings)) {
+    try (TestCluster cluster =
+        TestCluster.of(BrokerProcessExtension.kind())
+            .settings(settings)
+            .create(BrokerProcessExtension.emptyFolder("Soak-3"))) {
       cluster.start();
       return run(length, cluster.nodes(), cluster.bootstrap(), clients);
     }

@@ -1,17 +1,22 @@
 package io.millrace.interop;
 
+import io.millrace.bench.BrokerKind;
 import io.millrace.bench.ClusterView;
 import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
+import io.millrace.nodes.FreePorts;
 import io.millrace.nodes.LocalCluster;
+import io.millrace.nodes.NodeAddress;
 import io.millrace.nodes.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
@@ -20,23 +25,101 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Three node processes for all tests of a class, like [BrokerProcessExtension]'s one. Each is both
-/// broker and controller, with the ids 1 to 3, in racks `rack-1` to `rack-3`. A test must leave all
-/// of them running.
-public final class TestCluster implements BeforeAllCallback, AfterAllCallback {
+/// A cluster of node processes. Each is both broker and controller, and their ids begin with 1.
+///
+/// A test class registers [#with] as an extension, or a test creates its own with a [Builder], and
+/// starts and closes it.
+public final class TestCluster implements BeforeAllCallback, AfterAllCallback, AutoCloseable {
   /// Otherwise a Kafka broker is declared dead after 9 s.
   private static final Map<String, String> KAFKA_SETTINGS =
       Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "500");
 
-  private final Map<String, String> settings;
+  private final Builder plan;
+  private final List<Web> webs = new ArrayList<>();
   private @Nullable LocalCluster cluster;
   private @Nullable Admin admin;
 
-  private TestCluster(Map<String, String> settings) {
-    this.settings = settings;
+  private TestCluster(Builder plan) {
+    this.plan = plan;
   }
 
-  /// Nodes with these settings, in which `{id}` stands for the id of the node.
+  /// Describes a cluster. It has three nodes unless [#nodes] says otherwise.
+  public static final class Builder {
+    private final BrokerKind kind;
+    private final List<Function<NodeAddress, Map<String, String>>> layers = new ArrayList<>();
+    private Repository repository = Repository.find();
+    private int count = ClusterView.NODES;
+    private String host = "127.0.0.1";
+    private @Nullable String httpScheme;
+    private Map<String, String> environment = Map.of();
+
+    private Builder(BrokerKind kind) {
+      this.kind = kind;
+    }
+
+    public Builder nodes(int count) {
+      this.count = count;
+      return this;
+    }
+
+    /// Sets the name of this machine in the nodes' listeners.
+    public Builder host(String host) {
+      this.host = host;
+      return this;
+    }
+
+    /// Sets where the nodes' program comes from.
+    public Builder repository(Repository repository) {
+      this.repository = repository;
+      return this;
+    }
+
+    /// Gives each node an HTTP listener. The scheme `https` needs a key store among the settings.
+    public Builder http(String scheme) {
+      this.httpScheme = scheme;
+      return this;
+    }
+
+    public Builder environment(Map<String, String> environment) {
+      this.environment = environment;
+      return this;
+    }
+
+    /// Adds settings, which override earlier ones. `{id}` in a value stands for the id of the node.
+    public Builder settings(Map<String, String> settings) {
+      return settingsByNode(_ -> settings);
+    }
+
+    public Builder settingsByNode(Function<NodeAddress, Map<String, String>> settings) {
+      layers.add(settings);
+      return this;
+    }
+
+    /// Creates the nodes in `node-1` and so on of this folder, without starting them.
+    public TestCluster create(Path folder) throws IOException {
+      var created = new TestCluster(this);
+      created.createNodes(folder);
+      return created;
+    }
+
+    /// A cluster for all tests of the class that registers it. They must leave all nodes running.
+    public TestCluster extension() {
+      return new TestCluster(this);
+    }
+  }
+
+  /// Three nodes of this kind, whose internal topics have three replicas.
+  public static Builder of(BrokerKind kind) {
+    return new Builder(kind).settings(BrokerKind.REPLICATED_STATE);
+  }
+
+  /// Millrace with its defaults, whichever broker the other tests use.
+  public static Builder millrace() {
+    return new Builder(BrokerKind.MILLRACE_FSYNC);
+  }
+
+  /// An extension with three nodes of the broker under test, in racks `rack-1` to `rack-3`, and
+  /// with these settings.
   public static TestCluster with(String... namesAndValues) {
     var settings = new TreeMap<String, String>();
     if (!BrokerProcessExtension.kind().isMillrace()) {
@@ -49,36 +132,68 @@ public final class TestCluster implements BeforeAllCallback, AfterAllCallback {
     for (int i = 0; i < namesAndValues.length; i += 2) {
       settings.put(namesAndValues[i], namesAndValues[i + 1]);
     }
-    return new TestCluster(settings);
+    return of(BrokerProcessExtension.kind()).settings(settings).extension();
+  }
+
+  private void createNodes(Path folder) throws IOException {
+    List<NodeAddress> addresses = new ArrayList<>();
+    for (NodeAddress free : NodeAddress.free(plan.count)) {
+      addresses.add(new NodeAddress(free.id(), plan.host, free.port(), free.controllerPort()));
+      if (plan.httpScheme != null) {
+        webs.add(new Web(FreePorts.next()));
+      }
+    }
+    cluster =
+        plan.kind.createCluster(
+            plan.repository, addresses, folder, this::settingsOf, plan.environment);
+  }
+
+  private Map<String, String> settingsOf(NodeAddress node) {
+    var settings = new TreeMap<String, String>();
+    if (plan.httpScheme != null) {
+      settings.put("http.listeners", httpAddress(node.id()));
+    }
+    plan.layers.forEach(layer -> settings.putAll(layer.apply(node)));
+    return settings;
   }
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
-    Repository repository = Repository.find();
-    String name = context.getRequiredTestClass().getSimpleName();
-    Path folder = repository.root().resolve("lab/interop/target/brokers").resolve(name);
-    BrokerProcessExtension.deleteRecursively(folder);
-    LocalCluster starting =
-        BrokerProcessExtension.kind().createCluster(repository, folder, settings);
-    cluster = starting;
-    try {
-      starting.start();
-    } catch (IOException e) {
-      starting.close();
-      throw e;
-    }
-    admin = clients().admin();
+    createNodes(BrokerProcessExtension.emptyFolder(context.getRequiredTestClass().getSimpleName()));
+    start();
   }
 
   @Override
   public void afterAll(ExtensionContext context) throws Exception {
-    try (LocalCluster stopping = cluster()) {
-      admin().close();
-      List<Integer> codes = stopping.stop();
-      if (BrokerProcessExtension.kind().isMillrace()
-          && codes.stream().anyMatch(code -> code != 0)) {
+    try {
+      closeAdmin();
+      List<Integer> codes = stop();
+      // Kafka's broker ends with the exit code of the signal.
+      if (plan.kind.isMillrace()
+          && (codes.isEmpty() || codes.stream().anyMatch(code -> code != 0))) {
         throw new IllegalStateException("SIGTERM: exit codes " + codes + "; " + outputTails());
       }
+    } finally {
+      close();
+    }
+  }
+
+  /// Stops the running nodes with SIGTERM, and returns their exit codes.
+  public List<Integer> stop() throws IOException, InterruptedException {
+    return cluster().stop();
+  }
+
+  /// Kills the nodes that still run.
+  @Override
+  public void close() {
+    closeAdmin();
+    cluster().close();
+  }
+
+  private void closeAdmin() {
+    if (admin != null) {
+      admin.close(Duration.ZERO);
+      admin = null;
     }
   }
 
@@ -88,7 +203,10 @@ public final class TestCluster implements BeforeAllCallback, AfterAllCallback {
 
   /// A client that lives as long as the cluster.
   public Admin admin() {
-    return Objects.requireNonNull(admin, "the cluster has not been started");
+    if (admin == null) {
+      admin = clients().admin();
+    }
+    return admin;
   }
 
   public ClusterView view() {
@@ -112,9 +230,31 @@ public final class TestCluster implements BeforeAllCallback, AfterAllCallback {
     return new KafkaClients(bootstrap());
   }
 
-  /// The node with an id from 1 to 3.
+  /// The clients of the nodes' HTTP listeners, in the order of the ids.
+  public List<Web> webs() {
+    return List.copyOf(webs);
+  }
+
+  public String httpAddress(int id) {
+    return plan.httpScheme + "://127.0.0.1:" + webs.get(id - 1).port();
+  }
+
+  public List<NodeProcess> nodes() {
+    return cluster().nodes();
+  }
+
   public NodeProcess node(int id) {
     return cluster().node(id);
+  }
+
+  /// Starts all nodes and waits until they serve. If one fails, none is left running.
+  public void start() throws IOException, InterruptedException {
+    try {
+      cluster().start();
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
   }
 
   /// Starts a node that has ended and waits until it serves.
@@ -155,7 +295,7 @@ public final class TestCluster implements BeforeAllCallback, AfterAllCallback {
   /// The last lines that the nodes printed, for the messages of failures.
   public String outputTails() {
     var tails = new StringBuilder();
-    for (int id = 1; id <= ClusterView.NODES; id++) {
+    for (int id = 1; id <= plan.count; id++) {
       tails.append("\nnode ").append(id).append(":\n").append(node(id).outputTail());
     }
     return tails.toString();

@@ -240,7 +240,7 @@ public final class NodeProcess implements AutoCloseable {
 
   // --- Stopping and fault injection
 
-  /// Sexits SIGTERM, and waits until the process ends. Returns the exit code.
+  /// Sends SIGTERM, and waits until the process ends. Returns the exit code.
   public int stop() throws IOException, InterruptedException {
     askToStop();
     return awaitStop();

@@ -11,11 +11,8 @@ import io.millrace.interop.BrokerProcessExtension;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.KafkaTools;
 import io.millrace.nodes.NodeAddress;
-import io.millrace.nodes.NodeLog;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.NodeProgram;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -174,16 +171,12 @@ final class GrowTest {
 
   private NodeProcess node(int id, Map<String, String> settings) throws IOException {
     NodeAddress node = nodes.get(id - 1);
-    var all = new TreeMap<>(BrokerProcessExtension.kind().settings());
+    var all = new TreeMap<String, String>();
     all.put("node.id", Integer.toString(id));
     all.put("listeners", node.listeners());
     all.putAll(settings);
-    Path own = Files.createDirectories(folder.resolve("node-" + id));
-    return new NodeProcess(
-        node,
-        NodeProgram.millrace(repository.launcher(), own.resolve("data"), all),
-        own,
-        new NodeLog(own.resolve("server.log")));
+    return BrokerProcessExtension.kind()
+        .create(repository, node, folder.resolve("node-" + id), all, Map.of());
   }
 
   /// Starts a node, which waits until it is made a voter, and makes it one.

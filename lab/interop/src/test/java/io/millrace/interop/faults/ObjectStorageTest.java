@@ -2,7 +2,6 @@ package io.millrace.interop.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.bench.peer.Repository;
 import io.millrace.bucket.FaultyProxy;
 import io.millrace.bucket.S3Server;
 import io.millrace.client.Client;
@@ -10,7 +9,7 @@ import io.millrace.client.internal.access.Machinery;
 import io.millrace.interop.BrokerProcessExtension;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.Shell;
-import io.millrace.nodes.LocalCluster;
+import io.millrace.interop.TestCluster;
 import io.millrace.nodes.NodeProcess;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.message.DescribeArchiveResponse;
@@ -63,24 +62,23 @@ final class ObjectStorageTest {
 
   @TempDir private Path folder;
 
-  private LocalCluster start(String name, String url) throws Exception {
+  private TestCluster start(String name, String url) throws Exception {
     Map<String, String> settings =
         Map.of(
             "remote.storage.url", url,
             "backup.interval.ms", "500",
             "offsets.topic.num.partitions", "2",
             "transaction.state.log.num.partitions", "2");
-    LocalCluster cluster =
-        BrokerProcessExtension.kind()
-            .createCluster(Repository.find(), folder.resolve(name), settings);
-    for (NodeProcess node : cluster.nodes()) {
-      node.launch(S3Server.environment());
-    }
+    TestCluster cluster =
+        TestCluster.of(BrokerProcessExtension.kind())
+            .settings(settings)
+            .environment(S3Server.environment())
+            .create(folder.resolve(name));
     cluster.start();
     return cluster;
   }
 
-  private Shell.Result millrace(LocalCluster cluster, String arguments) throws Exception {
+  private Shell.Result millrace(TestCluster cluster, String arguments) throws Exception {
     String environment =
         S3Server.environment().entrySet().stream()
             .map(Object::toString)
@@ -93,7 +91,7 @@ final class ObjectStorageTest {
   void aLostClusterComesBackFromItsBucket() throws Exception {
     try (S3Server server = S3Server.start(folder.resolve("s3"));
         FaultyProxy proxy = server.proxy()) {
-      try (LocalCluster old = start("old", server.url("logs", proxy));
+      try (TestCluster old = start("old", server.url("logs", proxy));
           ExecutorService load = Executors.newCachedThreadPool()) {
         KafkaClients clients = new KafkaClients(old.bootstrap());
         try {
@@ -111,7 +109,7 @@ final class ObjectStorageTest {
         }
       }
       BrokerProcessExtension.deleteRecursively(folder.resolve("old"));
-      try (LocalCluster restored = start("new", server.url("logs"))) {
+      try (TestCluster restored = start("new", server.url("logs"))) {
         String from = " --from '" + server.url("logs") + "'";
         assertThat(millrace(restored, "backup verify --data" + from).good())
             .contains("a restore would work");
@@ -122,7 +120,7 @@ final class ObjectStorageTest {
     }
   }
 
-  private void prepare(LocalCluster cluster, KafkaClients clients) throws Exception {
+  private void prepare(TestCluster cluster, KafkaClients clients) throws Exception {
     try (Admin admin = clients.admin();
         var producer = clients.producer()) {
       admin
@@ -177,7 +175,7 @@ final class ObjectStorageTest {
     return admin.listOffsets(Map.of(COLD, which)).partitionResult(COLD).get().offset();
   }
 
-  private void survivesAnOutage(LocalCluster cluster, KafkaClients clients, FaultyProxy proxy)
+  private void survivesAnOutage(TestCluster cluster, KafkaClients clients, FaultyProxy proxy)
       throws Exception {
     proxy.throttle();
     try (Admin admin = clients.admin();
@@ -191,7 +189,7 @@ final class ObjectStorageTest {
     assertThat(clients.readAll("cold")).hasSize(COLD_RECORDS + 1);
   }
 
-  private static DescribeArchiveResponse status(LocalCluster cluster) throws IOException {
+  private static DescribeArchiveResponse status(TestCluster cluster) throws IOException {
     try (Client client = Client.connect(cluster.bootstrap())) {
       return new ClusterOperations(Machinery.of(client))
           .backup()
@@ -200,7 +198,7 @@ final class ObjectStorageTest {
     }
   }
 
-  private static void awaitBackup(LocalCluster cluster) throws Exception {
+  private static void awaitBackup(TestCluster cluster) throws Exception {
     long startMs = System.currentTimeMillis();
     KafkaClients.await(
         "the backup has caught up",
@@ -235,7 +233,7 @@ final class ObjectStorageTest {
     }
   }
 
-  private void check(LocalCluster cluster, Instant restored) throws Exception {
+  private void check(TestCluster cluster, Instant restored) throws Exception {
     KafkaClients clients = new KafkaClients(cluster.bootstrap());
     assertThat(clients.readAll("cold"))
         .extracting(ConsumerRecord::value)

@@ -8,9 +8,9 @@ import io.millrace.checker.Guarantee;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.LineProcess;
 import io.millrace.interop.Shell;
+import io.millrace.interop.TestCluster;
 import io.millrace.interop.TextHistory;
 import io.millrace.interop.WordCountApp;
-import io.millrace.nodes.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -55,14 +55,15 @@ final class MoveFromKafkaTest {
     Repository repository = Repository.find();
     Map<String, String> ofKafka = new TreeMap<>(SETTINGS);
     ofKafka.put("group.coordinator.rebalance.protocols", "classic,consumer");
-    try (LocalCluster kafka =
-            BrokerKind.KAFKA.createCluster(
-                isOldKafka ? repository.withOldKafka() : repository,
-                folder.resolve("kafka"),
-                ofKafka);
-        LocalCluster ours =
-            BrokerKind.MILLRACE_FSYNC.createCluster(
-                repository, folder.resolve("millrace"), SETTINGS)) {
+    try (TestCluster kafka =
+            TestCluster.of(BrokerKind.KAFKA)
+                .repository(isOldKafka ? repository.withOldKafka() : repository)
+                .settings(ofKafka)
+                .create(folder.resolve("kafka"));
+        TestCluster ours =
+            TestCluster.of(BrokerKind.MILLRACE_FSYNC)
+                .settings(SETTINGS)
+                .create(folder.resolve("millrace"))) {
       kafka.start();
       ours.start();
       for (String topic : List.of(SteadyClients.TOPIC, "counts")) {
@@ -72,7 +73,7 @@ final class MoveFromKafkaTest {
     }
   }
 
-  private static void move(LocalCluster kafka, LocalCluster ours, Shell shell) throws Exception {
+  private static void move(TestCluster kafka, TestCluster ours, Shell shell) throws Exception {
     try (var before = new SteadyClients(kafka.bootstrap(), "zstd");
         LineProcess streams = streams(kafka, shell.folder().resolve("state1"))) {
       before.awaitProgress();
@@ -109,7 +110,7 @@ final class MoveFromKafkaTest {
   }
 
   private static void check(
-      LocalCluster ours, SteadyClients before, SteadyClients after, Path folder) throws Exception {
+      TestCluster ours, SteadyClients before, SteadyClients after, Path folder) throws Exception {
     List<String> due = Stream.concat(before.acked.stream(), after.acked.stream()).toList();
     for (String group : SteadyClients.GROUPS) {
       KafkaClients.await(
@@ -141,7 +142,7 @@ final class MoveFromKafkaTest {
     }
   }
 
-  private static LineProcess streams(LocalCluster cluster, Path state) throws IOException {
+  private static LineProcess streams(TestCluster cluster, Path state) throws IOException {
     return LineProcess.java(
         WordCountApp.class,
         List.of(
@@ -156,7 +157,7 @@ final class MoveFromKafkaTest {
         _ -> {});
   }
 
-  private static List<ConsumerRecord<String, Long>> counts(LocalCluster cluster)
+  private static List<ConsumerRecord<String, Long>> counts(TestCluster cluster)
       throws InterruptedException {
     Thread.sleep(500);
     try (var consumer =

@@ -6,17 +6,12 @@ import io.millrace.bench.peer.Repository;
 import io.millrace.interop.BrokerProcessExtension;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.Shell;
+import io.millrace.interop.TestCluster;
 import io.millrace.interop.Web;
 import io.millrace.nodes.FreePorts;
-import io.millrace.nodes.LocalCluster;
-import io.millrace.nodes.NodeAddress;
-import io.millrace.nodes.NodeLog;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.NodeProgram;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class BusyCluster implements AutoCloseable {
   private static final int MAX_BODY_BYTES = 100_000;
 
-  final List<Web> webs = new ArrayList<>();
+  final List<Web> webs;
 
-  private final LocalCluster cluster;
+  private final TestCluster cluster;
   private final NodeProcess source;
   private final Shell shell;
   private @Nullable KafkaProducer<String, String> unfinished;
@@ -38,29 +33,23 @@ final class BusyCluster implements AutoCloseable {
   BusyCluster(Path folder) throws IOException {
     Repository repository = Repository.find();
     Path key = repository.root().resolve("lib/security/src/test/resources/keys/server.pem");
-    List<NodeAddress> addresses = NodeAddress.free(3);
-    List<NodeProcess> nodes = new ArrayList<>();
-    for (NodeAddress address : addresses) {
-      webs.add(new Web(FreePorts.next()));
-      Map<String, String> settings = new TreeMap<>(address.settings(addresses));
-      settings.put("http.listeners", "http://127.0.0.1:" + webs.getLast().port());
-      settings.put("http.max.request.bytes", String.valueOf(MAX_BODY_BYTES));
-      settings.put("remote.storage.url", "file:" + folder.resolve("store"));
-      settings.put("backup.interval.ms", "1000");
-      // Only a listener with TLS has a certificate that expires.
-      settings.merge("listeners", ",SSL://127.0.0.1:" + FreePorts.next(), String::concat);
-      settings.put(
-          "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL");
-      settings.put("ssl.keystore.location", key.toString());
-      Path own = Files.createDirectories(folder.resolve("node-" + address.id()));
-      nodes.add(
-          new NodeProcess(
-              address,
-              NodeProgram.millrace(repository.launcher(), own.resolve("data"), settings),
-              own,
-              new NodeLog(own.resolve("server.log"))));
-    }
-    cluster = new LocalCluster(nodes);
+    Map<String, String> settings = new TreeMap<>();
+    settings.put("http.max.request.bytes", String.valueOf(MAX_BODY_BYTES));
+    settings.put("remote.storage.url", "file:" + folder.resolve("store"));
+    settings.put("backup.interval.ms", "1000");
+    // Only a listener with TLS has a certificate that expires.
+    settings.put(
+        "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL");
+    settings.put("ssl.keystore.location", key.toString());
+    cluster =
+        TestCluster.millrace()
+            .http("http")
+            .settings(settings)
+            .settingsByNode(
+                node ->
+                    Map.of("listeners", node.listeners() + ",SSL://127.0.0.1:" + FreePorts.next()))
+            .create(folder);
+    webs = cluster.webs();
     source = BrokerProcessExtension.create(folder.getFileName() + "-source", Map.of());
     shell = new Shell(folder, cluster.bootstrap());
   }

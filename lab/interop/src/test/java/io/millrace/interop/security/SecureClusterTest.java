@@ -7,7 +7,7 @@ import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
 import io.millrace.interop.BrokerProcessExtension;
 import io.millrace.interop.KafkaTools;
-import io.millrace.nodes.LocalCluster;
+import io.millrace.interop.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,19 +40,16 @@ final class SecureClusterTest {
 
   private static Path keys;
   private static Path folder;
-  private static LocalCluster cluster;
+  private static TestCluster cluster;
 
   @BeforeAll
   static void start() throws Exception {
     Repository repository = Repository.find();
     keys = repository.root().resolve("lib/security/src/test/resources/keys");
-    folder = repository.root().resolve("lab/interop/target/brokers/SecureClusterTest");
-    BrokerProcessExtension.deleteRecursively(folder);
+    folder = BrokerProcessExtension.emptyFolder("SecureClusterTest");
     cluster =
-        BrokerProcessExtension.kind()
-            .createCluster(
-                repository,
-                folder,
+        TestCluster.of(BrokerProcessExtension.kind())
+            .settings(
                 Map.of(
                     // Only the listeners' names say that they are plaintext.
                     "listener.security.protocol.map",
@@ -68,13 +65,14 @@ final class SecureClusterTest {
                     "authorizer.class.name",
                     "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                     "initial.administrator",
-                    "admin:admin-secret"));
+                    "admin:admin-secret"))
+            .create(folder);
     cluster.start();
   }
 
   @AfterAll
   static void stop() throws Exception {
-    try (LocalCluster stopping = cluster) {
+    try (TestCluster stopping = cluster) {
       assertThat(stopping.stop()).containsOnly(0);
     }
   }

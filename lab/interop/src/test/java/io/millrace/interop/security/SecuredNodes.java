@@ -1,23 +1,16 @@
 package io.millrace.interop.security;
 
-import io.millrace.bench.peer.Repository;
 import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.interop.KafkaClients;
+import io.millrace.interop.TestCluster;
 import io.millrace.interop.Web;
-import io.millrace.nodes.FreePorts;
-import io.millrace.nodes.LocalCluster;
-import io.millrace.nodes.NodeAddress;
-import io.millrace.nodes.NodeLog;
-import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.NodeProgram;
 import io.millrace.security.ClientSecurity;
 import io.millrace.security.sasl.Credentials;
 import io.millrace.security.sasl.Scram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +18,8 @@ import java.util.TreeMap;
 
 /// Nodes with ACLs and an HTTP listener each. `admin` has the password `secret`.
 public final class SecuredNodes implements AutoCloseable {
-  public final LocalCluster cluster;
-  public final List<Web> webs = new ArrayList<>();
+  public final TestCluster cluster;
+  public final List<Web> webs;
   private final Path folder;
 
   SecuredNodes(Path folder, int count, Map<String, String> more) throws IOException {
@@ -37,37 +30,27 @@ public final class SecuredNodes implements AutoCloseable {
   public SecuredNodes(Path folder, int count, String scheme, Map<String, String> more)
       throws IOException {
     this.folder = folder;
+    Map<String, String> settings = new TreeMap<>();
+    settings.put(
+        "listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT");
+    settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-512");
+    settings.put(
+        "sasl.jaas.config",
+        "ScramLoginModule required username=node password=node user_admin=secret;");
+    settings.put(
+        "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+    settings.put("super.users", "User:admin;Group:admins");
+    settings.put("delegation.token.secret.key", "secret");
+    settings.putAll(more);
     // Kerberos needs host names.
-    List<NodeAddress> addresses =
-        NodeAddress.free(count).stream()
-            .map(
-                each -> new NodeAddress(each.id(), "localhost", each.port(), each.controllerPort()))
-            .toList();
-    List<NodeProcess> nodes = new ArrayList<>();
-    for (NodeAddress address : addresses) {
-      webs.add(new Web(FreePorts.next()));
-      Map<String, String> settings = new TreeMap<>(address.settings(addresses));
-      settings.put("http.listeners", scheme + "://127.0.0.1:" + webs.getLast().port());
-      settings.put(
-          "listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT");
-      settings.put("sasl.enabled.mechanisms", "SCRAM-SHA-512");
-      settings.put(
-          "sasl.jaas.config",
-          "ScramLoginModule required username=node password=node user_admin=secret;");
-      settings.put(
-          "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-      settings.put("super.users", "User:admin;Group:admins");
-      settings.put("delegation.token.secret.key", "secret");
-      settings.putAll(more);
-      Path own = Files.createDirectories(folder.resolve("node-" + address.id()));
-      nodes.add(
-          new NodeProcess(
-              address,
-              NodeProgram.millrace(Repository.find().launcher(), own.resolve("data"), settings),
-              own,
-              new NodeLog(own.resolve("server.log"))));
-    }
-    cluster = new LocalCluster(nodes);
+    cluster =
+        TestCluster.millrace()
+            .nodes(count)
+            .host("localhost")
+            .http(scheme)
+            .settings(settings)
+            .create(folder);
+    webs = cluster.webs();
   }
 
   /// The settings for tokens that have their groups in the claim `groups`.

@@ -6,22 +6,16 @@ import io.millrace.bench.peer.Repository;
 import io.millrace.client.Client;
 import io.millrace.interop.BrokerProcessExtension;
 import io.millrace.interop.ShareQueue;
+import io.millrace.interop.TestCluster;
 import io.millrace.nodes.FreePorts;
-import io.millrace.nodes.LocalCluster;
-import io.millrace.nodes.NodeAddress;
-import io.millrace.nodes.NodeLog;
 import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.NodeProgram;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -89,25 +83,13 @@ final class ConsoleTest {
 
   @Test
   void aPartitionMovesAndAFailedBrokerNeedsAttention(@TempDir Path folder) throws Exception {
-    List<NodeAddress> addresses = NodeAddress.free(3);
-    List<NodeProcess> nodes = new ArrayList<>();
-    List<String> consoles = new ArrayList<>();
-    for (NodeAddress address : addresses) {
-      consoles.add("http://127.0.0.1:" + FreePorts.next());
-      Map<String, String> settings = new TreeMap<>(address.settings(addresses));
-      settings.put("http.listeners", consoles.getLast());
-      Path own = Files.createDirectories(folder.resolve("node-" + address.id()));
-      NodeProgram program =
-          NodeProgram.millrace(Repository.find().launcher(), own.resolve("data"), settings);
-      nodes.add(new NodeProcess(address, program, own, new NodeLog(own.resolve("server.log"))));
-    }
-    try (LocalCluster cluster = new LocalCluster(nodes)) {
+    try (TestCluster cluster = TestCluster.millrace().http("http").create(folder)) {
       cluster.start();
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
         admin.createTopics(List.of(new NewTopic("single", Map.of(0, List.of(2))))).all().get();
       }
       Browser.play(
-          "cluster.js", consoles.getFirst(), Long.toString(cluster.node(3).handle().pid()));
+          "cluster.js", cluster.httpAddress(1), Long.toString(cluster.node(3).handle().pid()));
     }
   }
 

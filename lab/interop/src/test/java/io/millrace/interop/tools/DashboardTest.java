@@ -2,20 +2,9 @@ package io.millrace.interop.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.bench.peer.Repository;
 import io.millrace.interop.BrokerProcessExtension;
-import io.millrace.nodes.FreePorts;
-import io.millrace.nodes.LocalCluster;
-import io.millrace.nodes.NodeAddress;
-import io.millrace.nodes.NodeLog;
-import io.millrace.nodes.NodeProcess;
-import io.millrace.nodes.NodeProgram;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.millrace.interop.TestCluster;
+import io.millrace.interop.Web;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,11 +18,10 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The metrics of a cluster of three processes, as dashboards query them.
 @Timeout(600)
@@ -86,44 +74,17 @@ final class DashboardTest {
   private static final int PARTITIONS = 6;
   private static final int RECORDS = 600;
 
-  private static final List<Integer> ports = new ArrayList<>();
-  private static LocalCluster cluster;
-
-  @BeforeAll
-  static void start() throws Exception {
-    Repository repository = Repository.find();
-    Path folder = repository.root().resolve("lab/interop/target/brokers/DashboardTest");
-    BrokerProcessExtension.deleteRecursively(folder);
-    List<NodeAddress> addresses = NodeAddress.free(3);
-    List<NodeProcess> nodes = new ArrayList<>();
-    for (NodeAddress address : addresses) {
-      ports.add(FreePorts.next());
-      Map<String, String> settings = new TreeMap<>(BrokerProcessExtension.kind().settings());
-      settings.putAll(address.settings(addresses));
-      settings.put("http.listeners", "http://127.0.0.1:" + ports.getLast());
-      Path own = Files.createDirectories(folder.resolve("node-" + address.id()));
-      nodes.add(
-          new NodeProcess(
-              address,
-              NodeProgram.millrace(repository.launcher(), own.resolve("data"), settings),
-              own,
-              new NodeLog(own.resolve("server.log"))));
-    }
-    cluster = new LocalCluster(nodes);
-    cluster.start();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    try (LocalCluster stopping = cluster) {
-      assertThat(stopping.stop()).containsOnly(0);
-    }
-  }
+  @RegisterExtension
+  static final TestCluster CLUSTER =
+      TestCluster.millrace()
+          .http("http")
+          .settings(BrokerProcessExtension.kind().settings())
+          .extension();
 
   /// The topic has one replica, so the coordinator of the group has to ask the other brokers.
   @Test
   void dashboardsFindWhatTheyAskFor() throws Exception {
-    Map<String, Object> client = Map.of("bootstrap.servers", cluster.bootstrap());
+    Map<String, Object> client = Map.of("bootstrap.servers", CLUSTER.bootstrap());
     try (Admin admin = Admin.create(client);
         var producer =
             new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
@@ -165,15 +126,12 @@ final class DashboardTest {
   /// The samples of all nodes.
   private static List<String> scrape() throws Exception {
     List<String> lines = new ArrayList<>();
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      for (int port : ports) {
-        URI page = URI.create("http://127.0.0.1:" + port + "/metrics");
-        String body =
-            client
-                .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
-                .body();
-        body.lines().filter(line -> !line.startsWith("#")).forEach(lines::add);
-      }
+    for (Web web : CLUSTER.webs()) {
+      web.send("GET", "/metrics", "")
+          .body()
+          .lines()
+          .filter(line -> !line.startsWith("#"))
+          .forEach(lines::add);
     }
     return lines;
   }

@@ -12,7 +12,7 @@ import io.millrace.interop.KafkaClients;
 import io.millrace.interop.ShareQueue;
 import io.millrace.interop.ShareWire;
 import io.millrace.interop.Shell;
-import io.millrace.nodes.LocalCluster;
+import io.millrace.interop.TestCluster;
 import io.millrace.nodes.NodeAddress;
 import io.millrace.nodes.NodeLog;
 import io.millrace.nodes.NodeProcess;
@@ -103,8 +103,8 @@ final class KafkaExportTest {
             "20000"));
     backUp(settings);
     settings.put("log.dirs", folder + "/disks-{id}/a," + folder + "/disks-{id}/b");
-    try (LocalCluster cluster =
-        BrokerKind.MILLRACE_FSYNC.createCluster(repository, folder, settings)) {
+    try (TestCluster cluster =
+        TestCluster.of(BrokerKind.MILLRACE_FSYNC).settings(settings).create(folder)) {
       cluster.start();
       NodeAddress address = cluster.node(1).address();
       Shell shell = new Shell(folder, address.bootstrap());
