@@ -2,18 +2,26 @@ package io.millrace.cli.cluster;
 
 import io.millrace.host.Net;
 import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.protocol.message.DescribeQuorumResponse;
+import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// `millrace cluster add-voter`: adds a running controller to the metadata quorum, like Kafka's
-/// `kafka-metadata-quorum add-controller`.
+/// `kafka-metadata-quorum add-controller`. Unlike that, it can be repeated.
 @Command(
     name = "add-voter",
     description = "Adds a running controller to the voters of the metadata quorum.",
     mixinStandardHelpOptions = true)
 final class AddVoter extends AdminCommand {
+  private static final int MAX_POLLS = 20;
+
+  /// The leader derives its timestamps from two clocks, so they vary a little without a response.
+  private static final long TIMESTAMP_TOLERANCE_MS = 400;
+
   @SuppressWarnings("NullAway.Init") // required
   @Option(
       names = "--voter",
@@ -23,12 +31,69 @@ final class AddVoter extends AdminCommand {
   private String voter;
 
   @Override
-  protected void run(ClusterOperations client, PrintWriter out) throws IOException {
+  protected void run(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
     int at = voter.indexOf('@');
     int id = id(voter.substring(0, Math.max(0, at)));
     Net.Endpoint address = address("--voter", voter.substring(at + 1));
-    client.addVoter(id, address);
+    try {
+      client.addVoter(id, address);
+    } catch (ClusterOperations.RefusedException e) {
+      // Even a first run can get this: a broker repeats the request after an election.
+      if (e.error() != ErrorCode.DUPLICATE_VOTER) {
+        throw e;
+      }
+      checkIsSameVoter(client, id, address);
+    }
     out.println("node " + id + " keeps the metadata now");
+  }
+
+  /// The voter with this id is the wanted one if it has the address, and still has its directory.
+  /// Only a new response shows the latter: with another directory, a node cannot follow as that
+  /// voter.
+  private void checkIsSameVoter(ClusterOperations client, int id, Net.Endpoint address)
+      throws IOException, InterruptedException {
+    long beforeMs = 0;
+    for (int polls = 0; polls < MAX_POLLS; polls++) {
+      DescribeQuorumResponse quorum = retries().get(() -> client.quorum(Remove.QUORUM_TIMEOUT));
+      DescribeQuorumResponse.PartitionData log = quorum.topics().getFirst().partitions().getFirst();
+      DescribeQuorumResponse.ReplicaState state =
+          log.currentVoters().stream()
+              .filter(each -> each.replicaId() == id)
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new IOException(
+                          "node %d has just left the voters: run this command again"
+                              .formatted(id)));
+      checkAddress(quorum, id, address);
+      if (polls == 0) {
+        beforeMs = Math.max(state.lastFetchTimestamp(), state.lastCaughtUpTimestamp());
+      }
+      if (log.leaderId() == id
+          || state.lastCaughtUpTimestamp() > beforeMs + TIMESTAMP_TOLERANCE_MS) {
+        return;
+      }
+      Retries.pause();
+    }
+    throw new IOException(
+        "node %d is a voter already, but does not follow the metadata at %s. Start it. If its directory was lost, run 'millrace cluster remove-voter %d' first"
+            .formatted(id, address, id));
+  }
+
+  private static void checkAddress(DescribeQuorumResponse quorum, int id, Net.Endpoint wanted)
+      throws IOException {
+    List<String> addresses =
+        quorum.nodes().stream()
+            .filter(node -> node.nodeId() == id)
+            .flatMap(node -> node.listeners().stream())
+            .map(listener -> new Net.Endpoint(listener.host(), listener.port()).toString())
+            .toList();
+    if (addresses.stream().noneMatch(wanted.toString()::equalsIgnoreCase)) {
+      throw new IOException(
+          "node %d is a voter already, at %s and not at %s. Give a new node another id. To move this one, run 'millrace cluster remove-voter %d' first"
+              .formatted(id, String.join(", ", addresses), wanted, id));
+    }
   }
 
   private int id(String text) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     description = "Drains a node, takes its vote, stops it, and unregisters it.",
     mixinStandardHelpOptions = true)
 final class Remove extends AdminCommand {
-  private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(10);
+  static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(10);
 
   /// A controller that has not responded for this long has stopped.
   private static final long SILENCE_MS = 3_000;

@@ -182,15 +182,13 @@ final class GrowTest {
   /// Starts a node, which waits until it is made a voter, and makes it one.
   private void join(NodeProcess process, int id) throws Exception {
     process.launch();
-    String voter = id + "@" + nodes.get(id - 1).controller();
     KafkaClients.await(
-        "node " + id + " votes",
-        () -> {
-          // An attempt that an election has interrupted may still take effect.
-          Tool attempt = cluster("add-voter", "--voter", voter);
-          return attempt.exitCode() == 0 || attempt.errors().contains("is a voter already");
-        });
+        "node " + id + " votes", () -> addVoter(id, process.address()).exitCode() == 0);
     process.awaitReady();
+  }
+
+  private Tool addVoter(int id, NodeAddress address) throws Exception {
+    return cluster("add-voter", "--voter", id + "@" + address.controller());
   }
 
   /// A voter that has lost its disk has forgotten its votes: it must not wait to be added as if it

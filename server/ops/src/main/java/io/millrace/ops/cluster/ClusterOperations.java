@@ -543,6 +543,10 @@ public final class ClusterOperations {
       this.error = error;
     }
 
+    public ErrorCode error() {
+      return error;
+    }
+
     /// Whether the same request may succeed once a controller is elected.
     public boolean isTemporary() {
       return error == ErrorCode.NOT_CONTROLLER

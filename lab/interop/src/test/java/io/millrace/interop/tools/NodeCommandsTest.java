@@ -1,0 +1,69 @@
+package io.millrace.interop.tools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.interop.BrokerProcessExtension;
+import io.millrace.interop.Shell;
+import io.millrace.interop.TestCluster;
+import io.millrace.nodes.NodeAddress;
+import java.nio.file.Path;
+import java.util.Set;
+import org.apache.kafka.clients.admin.RaftVoterEndpoint;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.DuplicateVoterException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The commands that add and remove nodes, when they are repeated and when a person runs them.
+@Tag("interop")
+final class NodeCommandsTest {
+  @TempDir private Path folder;
+
+  @Test
+  void changesOfVotersCanBeRepeatedButConflictsAreRefused() throws Exception {
+    try (TestCluster cluster = TestCluster.millrace().create(folder)) {
+      cluster.start();
+      Shell shell = new Shell(folder, cluster.node(1).bootstrap());
+      String add = "millrace cluster add-voter --voter ";
+      // One of them is the leader.
+      for (int id = 1; id <= 3; id++) {
+        assertDone(
+            shell.run(add + id + "@" + cluster.controllerAddress(id)),
+            "node " + id + " keeps the metadata now");
+      }
+      assertRefused(
+          shell.run(add + "2@" + cluster.controllerAddress(3)),
+          "node 2 is a voter already, at " + cluster.controllerAddress(2));
+      NodeAddress second = cluster.node(2).address();
+      var endpoints =
+          Set.of(new RaftVoterEndpoint("CONTROLLER", second.host(), second.controllerPort()));
+      assertThatThrownBy(
+              () -> cluster.admin().addRaftVoter(2, Uuid.randomUuid(), endpoints).all().get())
+          .hasCauseInstanceOf(DuplicateVoterException.class);
+
+      cluster.node(3).kill();
+      BrokerProcessExtension.deleteRecursively(cluster.node(3).dataDirectory());
+      cluster.node(3).launch();
+      cluster.node(3).awaitEnd();
+      assertRefused(
+          shell.run(add + "3@" + cluster.controllerAddress(3)),
+          "If its directory was lost, run 'millrace cluster remove-voter 3' first");
+
+      assertDone(shell.run("millrace cluster remove-voter 3"), "voters left: 2");
+      assertDone(shell.run("millrace cluster remove-voter 3"), "nothing was changed");
+      assertRefused(shell.run("millrace cluster remove-voter 9"), "node 9 is not a voter");
+    }
+  }
+
+  private static void assertDone(Shell.Result result, String output) {
+    assertThat(result.exitCode()).as("%s", result).isZero();
+    assertThat(result.out()).contains(output);
+  }
+
+  private static void assertRefused(Shell.Result result, String error) {
+    assertThat(result.exitCode()).as("%s", result).isOne();
+    assertThat(result.err()).contains(error);
+  }
+}
