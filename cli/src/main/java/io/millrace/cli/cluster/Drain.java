@@ -8,8 +8,10 @@ import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,6 +36,13 @@ final class Drain extends AdminCommand {
   @Option(names = "--cancel", description = "Ends the drain: the broker takes replicas again.")
   private boolean isCancel;
 
+  @Mixin private final Confirmation confirmation = new Confirmation();
+
+  @Override
+  protected int exitCode() {
+    return confirmation.exitCode();
+  }
+
   @Override
   protected void run(ClusterOperations client, PrintWriter out)
       throws IOException, InterruptedException {
@@ -46,6 +55,9 @@ final class Drain extends AdminCommand {
       out.printf("broker %d takes replicas again%n", broker);
       return;
     }
+    if (!confirmation.confirm(() -> describe(client, retries(), broker))) {
+      return;
+    }
     if (!client.hasBalancer()) {
       DrainByReassignments.run(client, broker, out);
       return;
@@ -55,6 +67,24 @@ final class Drain extends AdminCommand {
     out.printf(
         "broker %d holds nothing, and gets no new replicas: 'millrace cluster remove %d' takes it out of the cluster%n",
         broker, broker);
+  }
+
+  /// Says what a drain will do.
+  static String describe(ClusterOperations client, Retries retries, int broker)
+      throws IOException, InterruptedException {
+    var brokers = client.cluster().brokers();
+    if (brokers.stream().noneMatch(each -> each.brokerId() == broker)) {
+      throw new IOException("there is no broker " + broker);
+    }
+    // The balancer also counts the topics that the user may not describe.
+    int replicas =
+        client.hasBalancer()
+            ? find(retries.get(() -> client.balance(0)), broker)
+                .map(BalancedBroker::replicas)
+                .orElse(0)
+            : new DrainPlan(broker, brokers, client.topics(), Set.of()).held();
+    return "drain broker %d, moving %,d %s to other brokers"
+        .formatted(broker, replicas, replicas == 1 ? "replica" : "replicas");
   }
 
   /// Returns when the broker holds nothing.

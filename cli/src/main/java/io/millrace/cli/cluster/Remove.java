@@ -7,9 +7,11 @@ import io.millrace.protocol.message.DescribeQuorumResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `millrace cluster remove`: takes a node out of the cluster. Every step can be repeated, so
@@ -28,6 +30,13 @@ final class Remove extends AdminCommand {
 
   @Parameters(paramLabel = "ID", description = "The node to remove.")
   private int node;
+
+  @Mixin private final Confirmation confirmation = new Confirmation();
+
+  @Override
+  protected int exitCode() {
+    return confirmation.exitCode();
+  }
 
   @Override
   protected void run(ClusterOperations client, PrintWriter out)
@@ -51,7 +60,11 @@ final class Remove extends AdminCommand {
                 each ->
                     BrokerMode.forId(each.mode()).orElse(BrokerMode.NORMAL) == BrokerMode.REMOVED)
             .isPresent();
-    if (broker.isPresent() && !isRemoved) {
+    boolean needsDrain = broker.isPresent() && !isRemoved;
+    if (!confirmation.confirm(() -> describe(client, quorum, needsDrain))) {
+      return;
+    }
+    if (needsDrain) {
       Drain.drain(client, retries, node, out);
     }
     if (isVoter) {
@@ -66,6 +79,20 @@ final class Remove extends AdminCommand {
     retries.run(() -> client.removeVoter(node));
     retries.run(() -> client.unregister(node));
     out.printf("node %d is removed%n", node);
+  }
+
+  private String describe(
+      ClusterOperations client, DescribeQuorumResponse.PartitionData quorum, boolean needsDrain)
+      throws IOException, InterruptedException {
+    List<String> steps = new ArrayList<>();
+    if (needsDrain) {
+      steps.add(Drain.describe(client, retries(), node));
+    }
+    if (replica(quorum.currentVoters()).isPresent()) {
+      steps.add("take its vote (voters left: %d)".formatted(quorum.currentVoters().size() - 1));
+    }
+    steps.add(needsDrain ? "stop and unregister it" : "unregister it once it has stopped");
+    return "remove node %d for good: %s".formatted(node, String.join("; ", steps));
   }
 
   /// A broker stops by itself. A node that is only a controller has to be stopped by the operator.

@@ -8,6 +8,8 @@ import io.millrace.interop.Shell;
 import io.millrace.interop.TestCluster;
 import io.millrace.nodes.NodeAddress;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.Uuid;
@@ -55,6 +57,46 @@ final class NodeCommandsTest {
       assertDone(shell.run("millrace cluster remove-voter 3"), "nothing was changed");
       assertRefused(shell.run("millrace cluster remove-voter 9"), "node 9 is not a voter");
     }
+  }
+
+  @Test
+  void drainAndRemoveAskOnlyAtATerminal() throws Exception {
+    try (TestCluster cluster = TestCluster.millrace().create(folder)) {
+      cluster.start();
+      cluster.createTopic("orders", List.of(List.of(3)), Map.of());
+      Shell shell = new Shell(folder, cluster.node(1).bootstrap());
+      String drain = "drain broker 3, moving 1 replica to other brokers";
+
+      Shell.Result declined = atTerminal(shell, "drain 3", "n");
+      assertThat(declined.exitCode()).isOne();
+      assertThat(declined.out()).contains("This will " + drain + ". Continue? [y/N]");
+      declined = atTerminal(shell, "remove 3", "");
+      assertThat(declined.exitCode()).isOne();
+      assertThat(declined.out())
+          .contains("remove node 3 for good", drain, "voters left: 2", "[y/N]");
+      assertThat(shell.run("millrace cluster status").out())
+          .contains("3 voters, 3 brokers")
+          .doesNotContain("draining");
+      assertThat(atTerminal(shell, "drain 9", "y").out())
+          .contains("there is no broker 9")
+          .doesNotContain("[y/N]");
+
+      assertDone(atTerminal(shell, "drain 3", "y"), "broker 3 holds nothing");
+      assertDone(atTerminal(shell, "drain 3 --cancel", "n"), "takes replicas again");
+      assertDone(atTerminal(shell, "drain 3 --yes", "n"), "broker 3 holds nothing");
+      assertThat(shell.run("echo n | millrace cluster drain 3").out())
+          .startsWith("broker 3 holds nothing")
+          .hasLineCount(1);
+      assertDone(atTerminal(shell, "remove 3", "y"), "node 3 is removed");
+      assertDone(atTerminal(shell, "remove 2 --yes", "n"), "node 2 is removed");
+    }
+  }
+
+  /// Runs a command at a pseudo-terminal, and types one line.
+  private static Shell.Result atTerminal(Shell shell, String command, String typed)
+      throws Exception {
+    return shell.run(
+        "script -qec '\"$LAUNCHER\" cluster %s' /dev/null <<< '%s'".formatted(command, typed));
   }
 
   private static void assertDone(Shell.Result result, String output) {

@@ -1,0 +1,34 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.cli.text.Terminal;
+import java.io.IOException;
+import picocli.CommandLine.Option;
+
+/// The question before a node is drained or removed. It is asked only at a terminal, because
+/// scripts run these commands without `--yes`.
+final class Confirmation {
+  @Option(
+      names = "--yes",
+      description = "Skips the confirmation, which is asked only at a terminal.")
+  private boolean isSure;
+
+  private boolean isDeclined;
+
+  /// Describes what the command will do. Scripts do not pay for the requests that this takes.
+  interface Plan {
+    String describe() throws IOException, InterruptedException;
+  }
+
+  /// Returns whether the command may go on.
+  boolean confirm(Plan plan) throws IOException, InterruptedException {
+    isDeclined =
+        !isSure
+            && Terminal.isPresent()
+            && !Terminal.confirms("This will " + plan.describe() + ". Continue?");
+    return !isDeclined;
+  }
+
+  int exitCode() {
+    return isDeclined ? ClusterCommand.FAILED : 0;
+  }
+}
