@@ -357,13 +357,20 @@ final class LagTest {
     for (String group : groups) {
       KafkaClients.await(group + " has offsets", () -> BROKER.clients().hasCommitted(group));
     }
-    // On a busy machine a group can lag for a moment.
-    for (int i = 0; i < 5; i++) {
-      for (String group : groups) {
-        KafkaClients.await(group + " to keep up", () -> cause(group).isEmpty());
-      }
-      Thread.sleep(3_000);
-    }
+    // Most causes need rates, which take two scrapes some time apart. Once a group that began later
+    // has such a cause, the broker has the rates of the others too.
+    fill("control", 1, 50);
+    stall("control", "group.protocol", "consumer");
+    KafkaClients.await(
+        "rates are measured",
+        () -> {
+          boolean hasRates = cause("control").equals("slow_handlers");
+          // On a busy machine a group can lag for a moment.
+          for (String group : groups) {
+            KafkaClients.await(group + " to keep up", () -> cause(group).isEmpty());
+          }
+          return hasRates;
+        });
     KafkaClients.await(
         "groups that keep up", () -> keepingUp(lag(String.join(" ", groups))) == groups.size());
   }
