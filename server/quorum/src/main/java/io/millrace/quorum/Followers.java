@@ -26,6 +26,11 @@ final class Followers {
     }
   }
 
+  /// Makes the engine assume that a follower has no entries. Only this call lowers its match index.
+  void forgetProgress(RaftPeerId id) {
+    info(id).ifPresent(follower -> follower.setSnapshotIndex(-1));
+  }
+
   Optional<FollowerInfo> info(RaftPeerId id) {
     return Optional.ofNullable(appenders.get(id))
         .filter(LogAppender::isRunning)

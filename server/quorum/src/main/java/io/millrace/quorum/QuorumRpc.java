@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -54,6 +55,9 @@ final class QuorumRpc implements RaftServerRpc {
   /// Completed when no more requests are answered.
   private final CompletableFuture<AppendEntriesReplyProto> stopped = new CompletableFuture<>();
 
+  /// Held until the entries of a request are stored.
+  private final ReentrantLock appending = new ReentrantLock();
+
   /// The dependencies of this class. They cannot be parameters, because the engine creates it.
   interface Wiring {
     QuorumTransport transport();
@@ -72,6 +76,9 @@ final class QuorumRpc implements RaftServerRpc {
     /// Called when a follower of this node in `term` has a later term. If the follower is a voter,
     /// this node steps down and the result is true. A node that is still being added is ignored.
     boolean resignIfOverruled(RaftPeerId by, long term) throws IOException;
+
+    /// Whether a node counts for a majority, before or after a change that is in progress.
+    boolean isVoter(RaftPeerId id) throws IOException;
 
     /// Makes this node step down in `epoch`, without waiting.
     void resign(int epoch);
@@ -181,11 +188,18 @@ final class QuorumRpc implements RaftServerRpc {
   /// Starts a new term if a voter asks for entries that it has already acknowledged, which means
   /// that it was restored from a backup. Within a term the engine assumes that the voter still has
   /// them, and rewinds by at most one step, which may not be enough for the voter to catch up.
+  ///
+  /// No commit depends on what another node has acknowledged, such as a removed voter whose
+  /// directory was then replaced. The leader just forgets that.
   private void checkKeepsEntries(
       AppendEntriesRequestProto request, AppendEntriesReplyProto reply, long acknowledged)
       throws IOException {
     if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY
         && reply.getNextIndex() <= acknowledged) {
+      if (!wiring.isVoter(addresseeId(request))) {
+        wiring.followers().forgetProgress(addresseeId(request));
+        return;
+      }
       String problem =
           "voter %d had acknowledged index %d of the metadata log, and now asks for %d"
               .formatted(Peers.nodeId(addresseeId(request)), acknowledged, reply.getNextIndex());
@@ -269,6 +283,23 @@ final class QuorumRpc implements RaftServerRpc {
     }
   }
 
+  /// Gives the engine the entries of one request at a time. While it stores some, it takes any
+  /// request that begins at the same index for a repetition, and acknowledges all its entries
+  /// without storing them. A leader that has given up on a slow request may send more entries, or
+  /// others.
+  private AppendEntriesReplyProto appendInTurn(AppendEntriesRequestProto request)
+      throws IOException {
+    if (request.getEntriesCount() == 0) {
+      return appendOrStop(request);
+    }
+    appending.lock();
+    try {
+      return appendOrStop(request);
+    } finally {
+      appending.unlock();
+    }
+  }
+
   private AppendEntriesReplyProto appendOrStop(AppendEntriesRequestProto request)
       throws IOException {
     CompletableFuture<AppendEntriesReplyProto> appended = server.appendEntriesAsync(request);
@@ -343,7 +374,7 @@ final class QuorumRpc implements RaftServerRpc {
             case RpcMessage.APPEND_ENTRIES -> {
               AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(content);
               checkAddressee(request.getServerRequest());
-              yield appendOrStop(withVerifiedCommit(request));
+              yield appendInTurn(withVerifiedCommit(request));
             }
             case RpcMessage.INSTALL_SNAPSHOT -> {
               InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(content);

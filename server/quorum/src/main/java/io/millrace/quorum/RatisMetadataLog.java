@@ -176,8 +176,13 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     @Override
+    public boolean isVoter(RaftPeerId id) throws IOException {
+      return division().getRaftConf().getPeer(id) != null;
+    }
+
+    @Override
     public boolean resignIfOverruled(RaftPeerId by, long term) throws IOException {
-      boolean isVoter = division().getRaftConf().getPeer(by) != null;
+      boolean isVoter = isVoter(by);
       if (isVoter) {
         resign(Math.toIntExact(term));
       }

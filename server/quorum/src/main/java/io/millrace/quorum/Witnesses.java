@@ -127,6 +127,10 @@ final class Witnesses {
   private final WitnessFile file;
   private final QuorumTransport transport;
   private final Engine engine;
+
+  /// Whether the directory had no committed entry at the start, so that it is new and no backup.
+  private final boolean startedEmpty;
+
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -159,6 +163,7 @@ final class Witnesses {
     this.file = file;
     this.transport = transport;
     this.engine = engine;
+    this.startedEmpty = engine.progress().committedIndex() < 0;
     this.known = new TreeMap<>(file.content().known());
     this.isBehind = file.content().isBehind();
   }
@@ -293,18 +298,7 @@ final class Witnesses {
         isBehind = false;
       } else if (own.isBelow(note.yours()) && !hasRecovered && !isBehind) {
         isBehind = true;
-        LOG.error(
-            "This voter is at term {} and index {} of the metadata log, but voter {} has seen it at"
-                + " term {} and index {}: its directory comes from a backup or a snapshot. It takes"
-                + " no part in elections until it has caught up with a leader, or until all voters"
-                + " are running. If one of them is lost for good, stop the others and delete {} on"
-                + " each; changes of the metadata may then be lost",
-            own.term(),
-            own.committedIndex(),
-            note.nodeId(),
-            note.yours().term(),
-            note.yours().committedIndex(),
-            file.path());
+        logBehind(own, note);
       }
       known.merge(
           note.nodeId(), note.own(), (old, now) -> note.hasRecovered() ? now : old.max(now));
@@ -313,6 +307,27 @@ final class Witnesses {
     } finally {
       lock.unlock();
     }
+  }
+
+  private void logBehind(Progress own, Note note) {
+    if (startedEmpty) {
+      LOG.info(
+          "Voter {} has known this node with an earlier directory. It takes no part in elections until it has caught up with a leader",
+          note.nodeId());
+      return;
+    }
+    LOG.error(
+        "This voter is at term {} and index {} of the metadata log, but voter {} has seen it at"
+            + " term {} and index {}: its directory comes from a backup or a snapshot. It takes"
+            + " no part in elections until it has caught up with a leader, or until all voters"
+            + " are running. If one of them is lost for good, stop the others and delete {} on"
+            + " each; changes of the metadata may then be lost",
+        own.term(),
+        own.committedIndex(),
+        note.nodeId(),
+        note.yours().term(),
+        note.yours().committedIndex(),
+        file.path());
   }
 
   private void noteCompared(int peer) {
