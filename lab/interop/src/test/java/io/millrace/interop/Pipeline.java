@@ -17,12 +17,15 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApplicationRecoverableException;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.jspecify.annotations.Nullable;
 
 /// One worker of an exactly-once pipeline: a member of a group that reads a topic, writes
 /// `f(value)` of each record to another, and commits both in one transaction. It can vanish in the
 /// middle of a transaction.
 public final class Pipeline {
+  private static final int TRANSACTION_TIMEOUT_MS = 10_000;
+
   private final KafkaClients clients;
   private final Protocol protocol;
   private final String id;
@@ -68,7 +71,7 @@ public final class Pipeline {
             "transactional.id",
             id,
             "transaction.timeout.ms",
-            10_000,
+            TRANSACTION_TIMEOUT_MS,
             "reconnect.backoff.max.ms",
             100,
             "linger.ms",
@@ -104,6 +107,7 @@ public final class Pipeline {
       KafkaProducer<String, String> producer,
       KafkaConsumer<String, String> consumer,
       ConsumerRecords<String, String> records) {
+    long beginMs = System.currentTimeMillis();
     producer.beginTransaction();
     try {
       records.forEach(
@@ -121,7 +125,12 @@ public final class Pipeline {
       return true;
     } catch (ApplicationRecoverableException e) {
       throw e;
-    } catch (KafkaException _) {
+    } catch (KafkaException e) {
+      // As with Kafka, the commit of a transaction that has timed out is fatal for the producer.
+      if (e instanceof InvalidTxnStateException
+          && System.currentTimeMillis() - beginMs >= TRANSACTION_TIMEOUT_MS) {
+        return false;
+      }
       // The group gave the partitions to others in the meantime, or a request took too long.
       producer.abortTransaction();
       return false;
