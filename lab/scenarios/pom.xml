@@ -14,8 +14,6 @@
   <properties>
     <!-- What the simulator needs: see its README. -->
     <test.jvm.flags>-Xmx2g --add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</test.jvm.flags>
-    <!-- Simulated clusters compute for minutes in one JVM, so the optimizing compiler pays. -->
-    <test.compiler>-XX:+TieredCompilation</test.compiler>
     <tests.weight>10</tests.weight>
   </properties>
 
