@@ -1,7 +1,6 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.ops.cluster.ClusterOperations;
-import io.millrace.protocol.message.DescribeQuorumResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -9,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// `millrace cluster remove-voter`: takes a voter out of the metadata quorum, like Kafka's
-/// `kafka-metadata-quorum remove-controller`. Unlike that, it can be repeated.
+/// `kafka-metadata-quorum remove-controller`.
 @Command(
     name = "remove-voter",
     description = "Takes a node out of the voters of the metadata quorum. It keeps running.",
@@ -20,25 +19,19 @@ final class RemoveVoter extends AdminCommand {
 
   @Override
   protected void run(ClusterOperations client, PrintWriter out) throws IOException {
-    DescribeQuorumResponse.PartitionData quorum = Remove.quorum(client);
-    List<Integer> voters = ids(quorum.currentVoters());
-    if (voters.contains(node)) {
-      // A broker repeats the request after an election, and may then find the voter gone.
-      if (!client.removeVoter(node) && ids(Remove.quorum(client).currentVoters()).contains(node)) {
-        throw new IOException("node %d is still a voter: run this command again".formatted(node));
-      }
-      out.println(outcome(node, voters.size() - 1));
-    } else if (ids(quorum.observers()).contains(node)
-        || client.cluster().brokers().stream().anyMatch(each -> each.brokerId() == node)) {
-      out.printf(
-          "node %d is not a voter, so nothing was changed; the voters are %s%n", node, voters);
-    } else {
+    List<Integer> voters = voters(client);
+    if (!voters.contains(node)) {
       throw new IOException("node %d is not a voter; the voters are %s".formatted(node, voters));
     }
+    // A broker repeats the request after an election, and may then find the voter gone.
+    if (!client.removeVoter(node) && voters(client).contains(node)) {
+      throw new IOException("node %d is still a voter: run this command again".formatted(node));
+    }
+    out.println(outcome(node, voters.size() - 1));
   }
 
-  private static List<Integer> ids(List<DescribeQuorumResponse.ReplicaState> replicas) {
-    return replicas.stream().map(each -> each.replicaId()).toList();
+  private static List<Integer> voters(ClusterOperations client) throws IOException {
+    return Remove.quorum(client).currentVoters().stream().map(each -> each.replicaId()).toList();
   }
 
   static String outcome(int node, int votersLeft) {

@@ -24,7 +24,7 @@ final class NodeCommandsTest {
   @TempDir private Path folder;
 
   @Test
-  void changesOfVotersCanBeRepeatedButConflictsAreRefused() throws Exception {
+  void addVoterCanBeRepeatedButConflictsAreRefused() throws Exception {
     try (TestCluster cluster = TestCluster.millrace().create(folder)) {
       cluster.start();
       Shell shell = new Shell(folder, cluster.node(1).bootstrap());
@@ -54,7 +54,7 @@ final class NodeCommandsTest {
           "If its directory was lost, run 'millrace cluster remove-voter 3' first");
 
       assertDone(shell.run("millrace cluster remove-voter 3"), "voters left: 2");
-      assertDone(shell.run("millrace cluster remove-voter 3"), "nothing was changed");
+      assertRefused(shell.run("millrace cluster remove-voter 3"), "node 3 is not a voter");
       assertRefused(shell.run("millrace cluster remove-voter 9"), "node 9 is not a voter");
     }
   }
