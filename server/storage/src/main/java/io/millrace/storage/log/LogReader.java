@@ -251,6 +251,10 @@ public final class LogReader {
   private static int search(Segment segment, long offset, int size) throws IOException {
     OffsetIndex index = segment.offsetIndex();
     OffsetIndex.Entry entry = index.floorOffset(offset);
+    if (!entry.isNone() && (entry.position() < 0 || entry.position() >= size)) {
+      throw new CorruptIndexException(
+          "the index points to position " + entry.position() + ", outside of " + segment);
+    }
     Disk.File file = segment.file().acquire();
     try {
       return walk(segment, file, entry, offset, size);

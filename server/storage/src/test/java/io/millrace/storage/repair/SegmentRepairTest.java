@@ -203,6 +203,28 @@ final class SegmentRepairTest {
     assertHoldsForGood();
   }
 
+  /// A repair finds the segment intact, so the reader itself has to see that the index is wrong.
+  @Test
+  void noWrongByteOfAnIndexHidesARecord() throws Exception {
+    Path index = Fixture.file(temporary.resolve("data"), 3, LogNames.OFFSET_INDEX);
+    byte[] intact = Files.readAllBytes(index);
+    assertThat(intact).isNotEmpty();
+    for (int at = 0; at < intact.length; at++) {
+      for (int bits : new int[] {0x01, 0x14, 0x80}) {
+        byte[] damaged = intact.clone();
+        damaged[at] ^= (byte) bits;
+        reopen();
+        Files.write(index, damaged);
+        for (long offset = 5; offset >= 3; offset--) {
+          assertThat(Fixture.read(log, offset, BATCH_BYTES, BATCHES))
+              .as("bits %x of byte %d", bits, at)
+              .extracting(Fixture.Stored::baseOffset)
+              .containsExactly(offset);
+        }
+      }
+    }
+  }
+
   @Test
   void aLostAbortMarkerIsWrittenAgainFromTheIndex() throws Exception {
 
