@@ -138,15 +138,22 @@ final class InSyncReplicas {
 
   /// The lowest log start offset of the leader and of all replicas that are alive (KIP-107).
   /// Deleted records below it cannot reappear.
-  long lowWatermark(long leaderStart) {
+  ///
+  /// With fewer than `required` replicas in sync, those that are down count too. They have all
+  /// committed records, so they may be elected without catching up (KIP-966).
+  long lowWatermark(long leaderStart, int required) {
+    boolean awaitsAll = registration.isr().stream().filter(this::isAlive).count() < required;
     long least = leaderStart;
     for (FollowerProgress follower : followers.values()) {
-      if (follower.startOffset() < least
-          && context.brokers().isEligible(key, follower.brokerId, ANY_EPOCH)) {
+      if (follower.startOffset() < least && (awaitsAll || isAlive(follower.brokerId))) {
         least = follower.startOffset();
       }
     }
     return least;
+  }
+
+  private boolean isAlive(int brokerId) {
+    return brokerId == context.brokerId() || context.brokers().isEligible(key, brokerId, ANY_EPOCH);
   }
 
   /// The highest log start offset of the followers; `Long.MAX_VALUE` until all have fetched.

@@ -512,11 +512,11 @@ public final class LedPartition implements HostedPartition {
     watchers.notifyWatchers();
   }
 
-  /// The lowest log start offset of all replicas that are alive.
+  /// The lowest log start offset of all replicas that are alive or may be elected.
   public long lowWatermark() {
     lock.lock();
     try {
-      return inSync.lowWatermark(log.logStartOffset());
+      return inSync.lowWatermark(log.logStartOffset(), requiredReplicas());
     } finally {
       lock.unlock();
     }
@@ -552,7 +552,7 @@ public final class LedPartition implements HostedPartition {
   public ErrorCode awaitDeleted(long offset, Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
-      while (!closed && inSync.lowWatermark(log.logStartOffset()) < offset) {
+      while (!closed && inSync.lowWatermark(log.logStartOffset(), requiredReplicas()) < offset) {
         if (clock.isPast(deadline)) {
           return ErrorCode.REQUEST_TIMED_OUT;
         }

@@ -110,6 +110,24 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
         });
   }
 
+  /// The replica that has left a too small ISR may lead next, without another fetch.
+  @Test
+  void belowTheMinimumADeletionAlsoWaitsForReplicasThatAreDown() {
+    logs.run(
+        () -> {
+          LedPartition led = lead(Durability.REPLICATED, 2, 0, 1);
+          led.append(logs.batch(10, 10));
+          reportStart(led, 1, 0);
+          fenced.addAll(List.of(1, 2));
+          led.deleteRecordsBefore(7);
+          Deadline soon = logs.host.clock().deadlineIn(Duration.ofSeconds(1));
+          assertThat(led.awaitDeleted(7, soon)).isEqualTo(ErrorCode.REQUEST_TIMED_OUT);
+          fenced.remove(1);
+          reportStart(led, 1, 7);
+          assertThat(led.awaitDeleted(7, Deadline.NEVER)).isEqualTo(ErrorCode.NONE);
+        });
+  }
+
   @Test
   void withFsyncTheLeadersOwnDiskCountsToo() {
     logs.run(
