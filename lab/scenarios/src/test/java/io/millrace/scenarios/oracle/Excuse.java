@@ -32,6 +32,9 @@ public enum Excuse {
   /// A table or a mirror has a record twice, and its first offset is reported as lost. The log then
   /// takes the producer's retry for a new record.
   RETRY_AFTER_LOSS,
+  /// A table has passed the record after `backup skip-lost` had named it. Its object has returned
+  /// since.
+  GIVEN_UP,
   /// A group reads the record again, because its last commit is reported as lost.
   LOST_COMMIT,
   /// A restore has said that this group reads this topic from its start.

@@ -79,7 +79,8 @@ final class ExcusesTest {
                   "the mirror lacks",
                   (history, hasBug) -> {
                     loseTombstone(history);
-                    MirrorAudit.check(history.without(3), history.recordsWithout(hasBug ? 1 : 0));
+                    new MirrorAudit()
+                        .check(history.without(3), history.recordsWithout(hasBug ? 1 : 0));
                   }));
       case EXPIRED_TOMBSTONE ->
           List.of(
@@ -115,7 +116,8 @@ final class ExcusesTest {
                   "mirror",
                   "was aborted",
                   true,
-                  history -> MirrorAudit.check(history.without(500), history.recordsWithout())),
+                  history ->
+                      new MirrorAudit().check(history.without(500), history.recordsWithout())),
               lostMarker(
                   "table",
                   "was aborted",
@@ -160,6 +162,17 @@ final class ExcusesTest {
                     history.reportLost("keyed0", 0);
                     table(history)
                         .checkRows(List.of(history.row(2, hasBug ? 1 : 0), history.row(2, 2)));
+                  }));
+      case GIVEN_UP ->
+          List.of(
+              new Case(
+                  "table",
+                  "but its table has null",
+                  (history, hasBug) -> {
+                    Loss.inStore("keyed0-0, offsets 0 to 0: damaged", history.ledger.nanos())
+                        .forEach(history.ledger::report);
+                    history.reportLost("keyed0", 1);
+                    checkTableWithout(history, hasBug ? 1 : 0);
                   }));
       case LOST_COMMIT ->
           List.of(
@@ -266,7 +279,7 @@ final class ExcusesTest {
             "the mirror lacks",
             (history, hasBug) -> {
               cause.accept(history);
-              MirrorAudit.check(history.without(), history.recordsWithout(0, hasBug ? 1 : 0));
+              new MirrorAudit().check(history.without(), history.recordsWithout(0, hasBug ? 1 : 0));
             }),
         new Case(
             "group",
@@ -286,12 +299,7 @@ final class ExcusesTest {
             "but its table has null",
             (history, hasBug) -> {
               rule.accept(history);
-              TableAudit table = table(history);
-              table.checkRows(
-                  history.recordsWithout(0, hasBug ? 1 : 0).stream()
-                      .map(each -> history.row(each.offset(), each.offset()))
-                      .toList());
-              table.checkComplete(history.without());
+              checkTableWithout(history, 0, hasBug ? 1 : 0);
             });
     return Stream.concat(firstIsMissed(rule), Stream.of(ofTable)).toList();
   }
@@ -323,6 +331,15 @@ final class ExcusesTest {
     history.ledger.release(
         history.restoreBefore(3, 3, "Topic '%s' may lack records".formatted(named)));
     history.without(missing, 3).settle();
+  }
+
+  private static void checkTableWithout(SmallHistory history, long... offsets) {
+    TableAudit table = table(history);
+    table.checkRows(
+        history.recordsWithout(offsets).stream()
+            .map(each -> history.row(each.offset(), each.offset()))
+            .toList());
+    table.checkComplete(history.without());
   }
 
   private static TableAudit table(SmallHistory history) {

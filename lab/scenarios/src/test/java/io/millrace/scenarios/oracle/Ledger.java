@@ -180,10 +180,14 @@ public final class Ledger {
         && (!entry.isByName || named(topic.name).stream().noneMatch(each -> each.mayBeDeleted));
   }
 
-  /// Judges all topics of a cluster. From now on only its present settings excuse a record.
-  public void settle(List<TopicAudit> audits, Metadata site) {
+  /// Judges all topics of a cluster.
+  public void settle(List<TopicAudit> audits) {
     audits.forEach(TopicAudit::takePromises);
     audits.forEach(TopicAudit::settle);
+  }
+
+  /// Called after all audits. From now on only the present settings excuse a record.
+  public void forgetOldSettings(Metadata site) {
     topics.values().stream()
         .filter(each -> each.deletedNanos == Entry.NEVER)
         .forEach(TopicLedger::forgetSettings);

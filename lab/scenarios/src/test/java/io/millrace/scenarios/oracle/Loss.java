@@ -10,15 +10,20 @@ import java.util.stream.LongStream;
 ///
 /// @param nanos the time of the report. It excuses no later record, which may have one of these
 ///   offsets after a rewind
-/// @param isOnlyOfTransactions whether the report concerns only transactional records
-public record Loss(
-    TopicPartition partition, long first, long last, long nanos, boolean isOnlyOfTransactions) {
+public record Loss(TopicPartition partition, long first, long last, long nanos, Kind kind) {
+  public enum Kind {
+    ON_DISK,
+    IN_STORE,
+    /// Only the transactional records, whose markers the store has lost.
+    TRANSACTIONS_IN_STORE
+  }
+
   private static final Pattern IN_STORE =
       Pattern.compile(
           "(\\S+)-(\\d+), offsets (\\d+) to (\\d+)(?: \\(and transactions from offset (\\d+)\\))?:");
 
   public Loss(TopicPartition partition, long first, long last, long nanos) {
-    this(partition, first, last, nanos, false);
+    this(partition, first, last, nanos, Kind.ON_DISK);
   }
 
   /// The losses that a line of `restore` or `backup skip-lost` names.
@@ -29,11 +34,26 @@ public record Loss(
     }
     var partition = new TopicPartition(named.group(1), Integer.parseInt(named.group(2)));
     var all =
-        new Loss(partition, Long.parseLong(named.group(3)), Long.parseLong(named.group(4)), nanos);
+        new Loss(
+            partition,
+            Long.parseLong(named.group(3)),
+            Long.parseLong(named.group(4)),
+            nanos,
+            Kind.IN_STORE);
     return named.group(5) == null
         ? List.of(all)
         : List.of(
-            all, new Loss(partition, Long.parseLong(named.group(5)), all.first - 1, nanos, true));
+            all,
+            new Loss(
+                partition,
+                Long.parseLong(named.group(5)),
+                all.first - 1,
+                nanos,
+                Kind.TRANSACTIONS_IN_STORE));
+  }
+
+  boolean isOnlyOfTransactions() {
+    return kind == Kind.TRANSACTIONS_IN_STORE;
   }
 
   /// The lost offsets within a span.

@@ -1,9 +1,12 @@
 package io.millrace.scenarios.oracle;
 
 import io.millrace.client.record.StoredRecord;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /// Judges a mirror's copy of a topic. It has every record of the source at the same offset, and no
@@ -11,9 +14,10 @@ import java.util.Set;
 public final class MirrorAudit {
   private static final String NAME = "mirror";
 
-  private MirrorAudit() {}
+  /// The copy follows a change of settings some seconds late, so it may lack more than its source.
+  private final Map<Entry, Excuse> removed = new HashMap<>();
 
-  public static void check(TopicAudit source, List<StoredRecord<String, String>> copy) {
+  public void check(TopicAudit source, List<StoredRecord<String, String>> copy) {
     Excuses excuses = source.ledger.excuses();
     Set<Entry> copied = new HashSet<>();
     for (StoredRecord<String, String> record : copy) {
@@ -38,12 +42,15 @@ public final class MirrorAudit {
             () -> "the mirror has %s at %s".formatted(entry, record.place()));
       }
     }
-    // The mirror has the source's settings, and its retention or compaction may be ahead.
-    source.present.stream()
-        .filter(each -> !copied.contains(each))
-        .forEach(
-            each ->
-                excuses.require(
-                    NAME, each.id, source.excuse(each), () -> "the mirror lacks " + each));
+    for (Entry entry : source.present) {
+      source.removal(entry).ifPresent(excuse -> removed.putIfAbsent(entry, excuse));
+      if (!copied.contains(entry)) {
+        excuses.require(
+            NAME,
+            entry.id,
+            source.topic.loss(entry).or(() -> Optional.ofNullable(removed.get(entry))),
+            () -> "the mirror lacks " + entry);
+      }
+    }
   }
 }

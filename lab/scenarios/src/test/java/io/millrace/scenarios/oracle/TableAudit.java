@@ -72,11 +72,17 @@ public final class TableAudit {
           () -> "%s is in its topic, but its table has %s".formatted(entry, row);
       if (row == null) {
         // A replica or the backup may have a record that the leader had removed when it was read.
-        // A lost record that has returned must get its row.
+        // A record that a disk had lost must get its row when it returns.
         ledger
             .excuses()
             .require(
-                NAME, entry.id, source.removal(entry).or(() -> topic.lostMarker(entry)), failure);
+                NAME,
+                entry.id,
+                source
+                    .removal(entry)
+                    .or(() -> topic.lostMarker(entry))
+                    .or(() -> topic.givenUp(entry)),
+                failure);
       } else {
         Checks.require(row.partition == entry.partition && row.offset == entry.offset, failure);
       }

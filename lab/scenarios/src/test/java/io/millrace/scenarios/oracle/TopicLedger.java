@@ -219,15 +219,28 @@ public final class TopicLedger {
     return lostOffsets(entry, new Span(entry.sentNanos, offset, offset + 1)).findAny().isPresent();
   }
 
+  /// The excuse for a record that the store had lost, and that the operator has given up.
+  Optional<Excuse> givenUp(Entry entry) {
+    Span place = new Span(entry.sentNanos, entry.offset, entry.offset + 1);
+    return losses(entry)
+        .filter(each -> each.kind() != Loss.Kind.ON_DISK)
+        .flatMapToLong(each -> each.within(place))
+        .mapToObj(_ -> Excuse.GIVEN_UP)
+        .findAny();
+  }
+
   /// The excuse for a second copy of a record, which had been at `offset` first.
   Optional<Excuse> retry(Entry entry, long offset) {
     return isReportedLost(entry, offset) ? Optional.of(Excuse.RETRY_AFTER_LOSS) : Optional.empty();
   }
 
   private LongStream lostOffsets(Entry entry, Span span) {
+    return losses(entry).flatMapToLong(each -> each.within(span));
+  }
+
+  private Stream<Loss> losses(Entry entry) {
     return partition(entry.partition).losses.stream()
-        .filter(each -> entry.isTransactional || !each.isOnlyOfTransactions())
-        .flatMapToLong(each -> each.within(span));
+        .filter(each -> entry.isTransactional || !each.isOnlyOfTransactions());
   }
 
   /// Whether a span has a lost offset that no record is known to have.

@@ -1,6 +1,11 @@
 package io.millrace.scenarios.swarm;
 
 import io.millrace.client.record.StoredRecord;
+import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.config.BrokerConfigs;
+import io.millrace.metadata.config.Config;
+import io.millrace.metadata.config.TopicConfigs;
+import io.millrace.metadata.config.TopicKeys;
 import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirror;
 import io.millrace.protocol.message.DescribeMirrorsResponse.DescribedMirrorTopic;
 import io.millrace.scenarios.mirror.MirrorSite;
@@ -9,6 +14,7 @@ import io.millrace.scenarios.oracle.Rewind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +26,7 @@ final class MirrorFeature implements Feature {
   private final Dice dice;
   private @Nullable MirrorSite standby;
   private int standbys;
+  private MirrorAudit audit = new MirrorAudit();
 
   MirrorFeature(World world, Dice dice) {
     this.world = world;
@@ -55,6 +62,7 @@ final class MirrorFeature implements Feature {
     if (standby != null) {
       standby.cluster.node(1).kill();
       standby = null;
+      audit = new MirrorAudit();
     }
   }
 
@@ -76,9 +84,10 @@ final class MirrorFeature implements Feature {
     world.await("the mirror has caught up", () -> succeeds(() -> requireCaughtUp(copy)));
     for (String topic : world.topics("")) {
       List<StoredRecord<String, String>> copied = new ArrayList<>();
+      world.await("the mirror has the settings of " + topic, () -> hasSettings(copy, topic));
       world.pass(Duration.ofMillis(300));
       world.await("the copy is read", () -> succeeds(() -> copied.addAll(copy.records(topic))));
-      MirrorAudit.check(TopicReader.read(world, world.site(), topic), copied);
+      audit.check(TopicReader.read(world, world.site(), topic), copied);
     }
     world.count("mirror audit");
   }
@@ -108,6 +117,22 @@ final class MirrorFeature implements Feature {
         throw new IllegalStateException(name + " is behind in " + status);
       }
     }
+  }
+
+  private boolean hasSettings(MirrorSite copy, String topic) {
+    Config copied =
+        TopicConfigs.effective(
+            BrokerConfigs.read(Map.of()), copy.cluster.image().config(ConfigResource.topic(topic)));
+    return world.site().configs(world.image(), topic).stream()
+        .map(MirrorFeature::cleanup)
+        .anyMatch(cleanup(copied)::equals);
+  }
+
+  private static List<Object> cleanup(Config config) {
+    return List.of(
+        config.get(TopicKeys.CLEANUP_POLICY),
+        config.get(TopicKeys.RETENTION_MS),
+        config.get(TopicKeys.RETENTION_BYTES));
   }
 
   private boolean isAtSource(DescribedMirrorTopic topic) {

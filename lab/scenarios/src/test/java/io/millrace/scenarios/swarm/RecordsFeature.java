@@ -187,7 +187,7 @@ final class RecordsFeature implements Feature {
     List<TopicAudit> audits =
         world.topics("").stream().map(name -> TopicReader.read(world, world.site(), name)).toList();
     world.attend();
-    world.ledger().settle(audits, world.site());
+    world.ledger().settle(audits);
   }
 
   @Override

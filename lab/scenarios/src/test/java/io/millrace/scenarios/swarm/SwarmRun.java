@@ -233,6 +233,7 @@ public final class SwarmRun {
     world.note("audit");
     world.count("audit");
     world.features().forEach(Feature::audit);
+    world.ledger().forgetOldSettings(world.site());
   }
 
   private void restart() {
