@@ -172,7 +172,8 @@ final class SettingsAtTheirEdgesTest {
   void aSettingThatIsMadeWhileTheBrokerRunsCanBeTakenBack(Target target) {
     List<String> failures = new ArrayList<>();
     List<ConfigDefinition> keys = List.copyOf(target.table().keys());
-    for (int index = target.ordinal() % STEP; index < keys.size(); index += STEP) {
+    int first = List.of(Target.values()).indexOf(target) % STEP;
+    for (int index = first; index < keys.size(); index += STEP) {
       ConfigDefinition key = keys.get(index);
       try (Simulation simulation = new Simulation(1)) {
         SimulatedBroker broker = new SimulatedBroker(simulation, new SplittableRandom(1));
