@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Writes metadata from a backup. A topic arrives as one command, with a `PartitionRecord` for each
@@ -37,6 +38,9 @@ public record RestoreMetadata(int brokerId, long brokerEpoch, List<MetadataRecor
   public Decision<AlterArchive.Result> decide(Situation situation) {
     ClusterImage image = situation.image();
     Outcome outcome = AlterArchive.checkSender(image, brokerId, brokerEpoch);
+    if (outcome.isDone() && repeatsTopic(situation)) {
+      return AlterArchive.Result.done(image, List.of());
+    }
     List<MetadataRecord> records = new ArrayList<>();
     for (int i = 0; i < changes.size() && outcome.isDone(); i++) {
       outcome = add(changes.get(i), situation, records);
@@ -44,6 +48,31 @@ public record RestoreMetadata(int brokerId, long brokerEpoch, List<MetadataRecor
     return outcome.isDone()
         ? AlterArchive.Result.done(image, records)
         : AlterArchive.Result.refused(outcome);
+  }
+
+  /// Whether this command has created its topic already. A broker sends it again if the controller
+  /// changes before the response.
+  private boolean repeatsTopic(Situation situation) {
+    ClusterImage image = situation.image();
+    for (MetadataRecord change : changes) {
+      if (change instanceof TopicRecord topic
+          && image
+              .topic(topic.name())
+              .filter(each -> each.id().equals(topic.topicId()))
+              .isPresent()) {
+        List<MetadataRecord> extents =
+            changes.stream().filter(PartitionArchiveRecord.class::isInstance).toList();
+        return restoredEnds(image, topic)
+            .equals(restoredEnds(situation.after(extents).image(), topic));
+      }
+    }
+    return false;
+  }
+
+  private static List<Long> restoredEnds(ClusterImage image, TopicRecord topic) {
+    return IntStream.range(0, image.topic(topic.name()).orElseThrow().partitionCount())
+        .mapToObj(index -> image.archive().of(topic.topicId(), index).restored().end())
+        .toList();
   }
 
   private Outcome add(MetadataRecord change, Situation situation, List<MetadataRecord> records) {

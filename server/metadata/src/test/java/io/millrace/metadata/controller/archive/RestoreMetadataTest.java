@@ -2,6 +2,7 @@ package io.millrace.metadata.controller.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.record.ArchiveRecord;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
@@ -10,6 +11,7 @@ import io.millrace.metadata.record.ProducerIdsRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +38,14 @@ final class RestoreMetadataTest {
     return restore(PartitionArchiveRecord.builder().topicId(id).extents(List.of(extent)).build());
   }
 
+  private RestoreMetadata topicUpTo(String name, long end) {
+    List<MetadataRecord> changes = new ArrayList<>(topic(name, ID, 7).changes());
+    changes.addFirst(
+        PartitionArchiveRecord.builder().topicId(ID).restoredEnd(end).nextOffset(end).build());
+    changes.addFirst(Archive.recordToDrop(ID));
+    return new RestoreMetadata(1, cluster.epoch(1), changes);
+  }
+
   private RestoreMetadata restoring(boolean isRestoring) {
     return restore(
         ArchiveRecord.builder()
@@ -60,7 +70,7 @@ final class RestoreMetadataTest {
   void aTopicThatExistsIsNeverOverwritten() {
     cluster.accept(topic("a.b", ID, 7));
 
-    cluster.refuse(ErrorCode.TOPIC_ALREADY_EXISTS, topic("a.b", ID, 7));
+    cluster.refuse(ErrorCode.TOPIC_ALREADY_EXISTS, topicUpTo("a.b", 20));
     cluster.refuse(ErrorCode.TOPIC_ALREADY_EXISTS, topic("a.b", new Uuid(3, 4), 7));
     cluster.refuse(ErrorCode.TOPIC_ALREADY_EXISTS, topic("a_b", new Uuid(3, 4), 7));
     cluster.refuse(ErrorCode.TOPIC_ALREADY_EXISTS, topic("c", ID, 7));
@@ -68,6 +78,16 @@ final class RestoreMetadataTest {
     cluster.delete("a.b");
     assertThat(cluster.refuse(ErrorCode.TOPIC_ALREADY_EXISTS, extents(ID)))
         .contains("Undelete or purge");
+  }
+
+  @Test
+  void aRepeatedCommandSucceedsAndChangesNothing() {
+    cluster.accept(topicUpTo("a", 10));
+    long offset = cluster.image().offset();
+
+    cluster.accept(topicUpTo("a", 10));
+
+    assertThat(cluster.image().offset()).isEqualTo(offset);
   }
 
   @Test
