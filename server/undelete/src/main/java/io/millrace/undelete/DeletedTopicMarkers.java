@@ -4,6 +4,7 @@ import io.millrace.broker.transactions.TransactionEndHook;
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.transaction.TransactionFollowUps;
+import io.millrace.host.Clock;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Deletion;
 import io.millrace.metadata.controller.decision.Outcome;
@@ -24,11 +25,13 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
 
   private final ClusterMetadata metadata;
   private final TrashChannel controller;
+  private final Clock clock;
 
-  public DeletedTopicMarkers(ClusterMetadata metadata, TrashChannel controller) {
+  public DeletedTopicMarkers(ClusterMetadata metadata, TrashChannel controller, Clock clock) {
 
     this.metadata = metadata;
     this.controller = controller;
+    this.clock = clock;
   }
 
   @Override
@@ -57,13 +60,20 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
     return errors;
   }
 
+  /// Spares the controller the transactions of a later topic with the same name. A start in the
+  /// future shows that a clock was set back, and proves nothing.
+  private boolean beganAfter(TransactionFollowUps.Ending ending, Deletion deletion) {
+    return ending.startMs() > deletion.deletedMs() + CLOCK_SKEW_MS
+        && ending.startMs() <= clock.wallMs();
+  }
+
   /// Returns a retriable error unless the outcome is safe for all topics that had this name.
   private ErrorCode note(String name, TransactionFollowUps.Ending ending, ClusterImage before)
       throws InterruptedException {
     ClusterImage image = metadata.committed();
     Machine.EndMarker marker = ending.marker();
     for (Deletion deletion : image.topics().trash().deletionsOf(name)) {
-      if (ending.startMs() > deletion.deletedMs() + CLOCK_SKEW_MS
+      if ((image.topic(name).isPresent() && beganAfter(ending, deletion))
           || deletion.ends().containsKey(marker.producerId())) {
         continue;
       }

@@ -23,7 +23,10 @@ final class TrashPart implements Part {
     UndeletedTransactions transactions =
         new UndeletedTransactions(link.metadata(), broker.transactions().lostMarkers());
     broker.hooks().leadership().add(transactions);
-    broker.hooks().transactionEnds().add(new DeletedTopicMarkers(link.metadata(), channel));
+    broker
+        .hooks()
+        .transactionEnds()
+        .add(new DeletedTopicMarkers(link.metadata(), channel, broker.node().host().clock()));
     upkeep =
         new TrashUpkeep(
             node.host(),

@@ -383,6 +383,35 @@ final class UndeleteTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCommitReachesATopicThatWasDeletedAfterTheClockWasSetBack(boolean hasSuccessor) {
+    try (ClusterFixture scenario = new ClusterFixture(1)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            fill(client, "a", 1, "before");
+            try (Transactions transactions = client.transactions("writer");
+                Client operator = scenario.connect()) {
+              Transactions.Work work =
+                  transaction -> {
+                    transaction.send(client.topic("a"), "key", "open").join();
+                    scenario.cluster.node(1).host().jumpWallClock(Duration.ofMinutes(-30));
+                    operator.admin().topics().delete("a");
+                    if (hasSuccessor) {
+                      fill(operator, "a", 1, "other");
+                    }
+                  };
+              assertThat(catchThrowable(() -> transactions.run(work))).isNull();
+            }
+            scenario.sleep(Duration.ofSeconds(1));
+            topics.undelete("a", "c");
+            scenario.sleep(Duration.ofSeconds(1));
+            assertThat(read(client, "c")).containsExactly("before", "open");
+          });
+    }
+  }
+
   @Test
   void theOldestTopicsGoFirstWhenADiskIsShortAndTheRestWhenTheirTimeIsOver() {
     int reserve = 400_000;
