@@ -17,9 +17,11 @@ import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
+import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +78,10 @@ public final class PartitionCopy {
   /// shows whether the source's log is shorter.
   @GuardedBy("lock")
   private boolean isComparisonDue;
+
+  /// Whether compaction at the source may have removed the marker of a transaction that is open
+  /// here.
+  private volatile boolean mayLackMarker;
 
   private volatile String problem = "";
   private volatile int sourceLeader = -1;
@@ -181,6 +187,31 @@ public final class PartitionCopy {
     isInDoubt = true;
   }
 
+  /// The open transactions whose markers may be among the offsets that a response skips.
+  List<ActiveProducer> openBeforeGap(PartitionData data) throws IOException, HaltException {
+    lock.lock();
+    try {
+      MirroredTopicRecord topic = copying();
+      if (topic == null
+          || !hasTransactions
+          || !mayBeOvertaken(topic)
+          || !FetchedBatches.of(
+                  name, LogQueries.bytes(data.records()), log.logEndOffset(), lastEpoch())
+              .hasGaps()) {
+        return List.of();
+      }
+      return log.activeProducers().stream()
+          .filter(each -> each.transactionStartOffset() >= 0)
+          .toList();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void noteMissedMarker() {
+    mayLackMarker = true;
+  }
+
   /// Appends the records of a response to a fetch from `asked`.
   void take(Position asked, PartitionData data, DeferredFlushes flushes)
       throws IOException, HaltException {
@@ -254,6 +285,7 @@ public final class PartitionCopy {
       aheadBytes = 0;
     }
     aheadBytes += batches.remaining();
+    mayLackMarker = false;
     var _ = partition.appendMirrored(batches, flushes);
   }
 
@@ -261,9 +293,13 @@ public final class PartitionCopy {
   /// log.
   @GuardedBy("lock")
   private boolean mayLackTombstones(MirroredTopicRecord topic) {
+    return mayBeOvertaken(topic) && lagMs(topic) > MIN_TOMBSTONE_MS;
+  }
+
+  @GuardedBy("lock")
+  private boolean mayBeOvertaken(MirroredTopicRecord topic) {
     return log.config().retention().isCompacting()
         && log.logEndOffset() > log.logStartOffset()
-        && lagMs(topic) > MIN_TOMBSTONE_MS
         && lagMs(topic)
             > services
                 .broker()
@@ -381,7 +417,7 @@ public final class PartitionCopy {
           .cut(log.logEndOffset())
           .storedEnd(log.firstOffset() < log.logStartOffset() ? log.logStartOffset() : 0)
           .lastEpoch(lastEpoch())
-          .mayLackTombstones(topic != null && mayLackTombstones(topic))
+          .mayLackTombstones(mayLackMarker || (topic != null && mayLackTombstones(topic)))
           .isAgreed(partition.isAgreed())
           .hasTransactions(hasTransactions)
           .sourceEnd(progress.sourceEnd())

@@ -15,6 +15,7 @@ import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.storage.log.DeferredFlushes;
+import io.millrace.storage.producer.ActiveProducer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -238,6 +239,10 @@ final class SourceFetcher {
     } else if (data.errorCode() != ErrorCode.NONE.code()) {
       throw new IOException("the source answers " + ErrorCode.forCode(data.errorCode()));
     } else {
+      for (ActiveProducer open : asked.copy().openBeforeGap(data)) {
+        flushes.handOver();
+        discontinuities().requireMarker(asked, open);
+      }
       asked.copy().take(asked.position(), data, flushes);
     }
   }

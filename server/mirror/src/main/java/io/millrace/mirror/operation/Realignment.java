@@ -67,7 +67,8 @@ record Realignment(Operation operation) {
         // The markers of open transactions may be among the records that the source has deleted.
         cut = start > cut ? Math.min(cut, copy.lastStableOffset()) : cut;
         cuts.put(name, cut);
-        partitions.add(plan(name, before, copy, cut, start, warnings));
+        MirroredPartition planned = plan(name, before, copy, cut, start, warnings);
+        partitions.add(start > cut ? resetIfEmpty(name, planned) : planned);
       }
       records.add(
           Truncations.leadingTo(
@@ -129,6 +130,19 @@ record Realignment(Operation operation) {
       after.truncateTo(0).startOffset(sourceStart);
     }
     return after.build();
+  }
+
+  /// A transaction stays open when retention deletes its records, and no cut of the remaining
+  /// records ends it. A reset of the log does.
+  private MirroredPartition resetIfEmpty(TopicPartition name, MirroredPartition planned)
+      throws IOException, InterruptedException {
+    long cut = planned.endOffset();
+    return cut > 0 && cut <= new LogQueries(operation.services.local()).start(name)
+        ? planned.toBuilder()
+            .truncateTo(0)
+            .startOffset(Math.max(planned.startOffset(), cut))
+            .build()
+        : planned;
   }
 
   /// A leader can set aside only the records on its disk.
