@@ -34,6 +34,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Describes and changes the engine's set of voters. The leader changes one voter at a time.
 ///
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// partitions and needs the metadata. It requests that itself ([Membership]). Removing an observer
 /// forgets a node that no longer runs.
 final class RatisQuorum implements Quorum {
+  private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
+
   /// The pause before a change is retried.
   private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -402,12 +406,16 @@ final class RatisQuorum implements Quorum {
       if (next.equals(now)) {
         return;
       }
+      int epoch = describe().leaderEpoch();
       CompletableFuture<RaftClientReply> answer = begin(now, next);
       try {
         Replies.await(answer, clock, deadline);
         return;
       } catch (CommandFailedException e) {
         @Nullable Throwable failure = Replies.failure(answer);
+        if (failure instanceof IllegalStateException) {
+          throw resignAfter(failure, epoch);
+        }
         boolean passes =
             failure instanceof ReconfigurationInProgressException
                 || failure instanceof ReconfigurationTimeoutException;
@@ -417,6 +425,21 @@ final class RatisQuorum implements Quorum {
         clock.sleep(PAUSE);
       }
     }
+  }
+
+  /// The engine can keep the log appender of a node that has left. Adding that node fails halfway,
+  /// and the engine then refuses every change until its term ends.
+  private CommandFailedException resignAfter(Throwable failure, int epoch)
+      throws InterruptedException {
+    LOG.warn(
+        "Starting a new election, because the voters cannot change in epoch {}: {}",
+        epoch,
+        failure.toString());
+    return engine.resign(epoch, clock)
+        ? new CommandFailedException(
+            ErrorCode.NOT_CONTROLLER,
+            "The leader has resigned, so that the next one can change the voters")
+        : Replies.failed(failure);
   }
 
   private CompletableFuture<RaftClientReply> begin(Nodes now, Nodes next) {
