@@ -4,6 +4,7 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.protocol.record.RecordCursor;
+import io.millrace.storage.segment.EndMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -93,12 +94,18 @@ public record BatchComparison(
             parts.add(checksum(record.headerValue()));
           }
           if (record.offset() >= from && record.offset() < to) {
-            records.put(record.offset(), parts);
+            // An abort marker that a repair has written again lacks its time and epochs.
+            records.put(record.offset(), isAbort(batch) ? List.of(batch.producerId()) : parts);
           }
         }
       }
     }
     return records;
+  }
+
+  public static boolean isAbort(BatchCursor batch) {
+    EndMarker marker = batch.isControl() ? EndMarker.read(batch.buffer(), batch.position()) : null;
+    return marker != null && !marker.isCommit();
   }
 
   private static long checksum(@Nullable ByteBuffer bytes) {
