@@ -61,12 +61,9 @@ final class MissedMarkersTest extends TwoSites {
       east.write("a", "z");
     }
     pass(10);
-    west.order(command("resume"));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void compactionHaltsTheCopyOnlyIfItHasRemovedTheTransaction(boolean commits) {
+  private void startCompacted() {
     start();
     east.set(
         "a",
@@ -78,15 +75,52 @@ final class MissedMarkersTest extends TwoSites {
         "1000",
         "min.cleanable.dirty.ratio",
         "0");
-    missMarker(commits);
-    if (!commits) {
+  }
+
+  private void assertCopied() {
+    west.awaitCopied();
+    assertThat(west.read("a")).contains("4=next").isEqualTo(east.read("a"));
+  }
+
+  @Test
+  void aTransactionThatTheSourceStillHasIsNoReasonToHalt() {
+    startCompacted();
+    missMarker(true);
+    west.order(command("resume"));
+
+    assertCopied();
+  }
+
+  @Test
+  void anAbortMarkerThatOutlivesItsRecordsIsNoReasonToHalt() {
+    startCompacted();
+    east.set("a", "delete.retention.ms", "86400000");
+    missMarker(false);
+    west.order(command("resume"));
+
+    assertCopied();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyATruncationPassesACompactedMarker(boolean restarts) {
+    startCompacted();
+    missMarker(false);
+    east.set("a", "delete.retention.ms", "86400000");
+    for (int attempt = 0; attempt < 2; attempt++) {
+      if (restarts) {
+        west.losePower();
+      }
+      west.order(command("resume"));
       awaitHalted("a");
       assertThat(west.status("a").problem()).contains("open here from offset 2");
-      assertThat(west.order(command("resume").truncates(true))).contains("copied again");
     }
-    west.awaitCopied();
+    if (restarts) {
+      west.losePower();
+    }
 
-    assertThat(west.read("a")).contains("4=next").isEqualTo(east.read("a"));
+    assertThat(west.order(command("resume").truncates(true))).contains("copied again");
+    assertCopied();
   }
 
   @Test
@@ -94,6 +128,7 @@ final class MissedMarkersTest extends TwoSites {
     start();
     east.set("a", "retention.ms", "8000");
     missMarker(false);
+    west.order(command("resume"));
     awaitHalted("a");
     west.order(command("resume").truncates(true));
     east.write("a", "last");

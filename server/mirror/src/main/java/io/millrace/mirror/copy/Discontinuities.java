@@ -90,10 +90,7 @@ record Discontinuities(MirrorStore store, LogQueries source) {
     PartitionCopy copy = asked.copy();
     if (!hasRecordOf(open, copy.name(), asked.position().offset())
         && copy.position().equals(asked.position())) {
-      copy.noteMissedMarker();
-      throw new HaltException(
-          "%s was behind for longer than delete.retention.ms, and the source has compacted a transaction that is open here from offset %d. 'millrace mirror resume --truncate' copies it again"
-              .formatted(copy.name(), open.transactionStartOffset()));
+      throw HaltException.missedMarker(copy.name(), open.transactionStartOffset());
     }
   }
 

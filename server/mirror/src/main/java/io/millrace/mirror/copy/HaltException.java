@@ -3,11 +3,25 @@ package io.millrace.mirror.copy;
 import io.millrace.protocol.TopicPartition;
 
 /// Copying cannot continue until an operator decides how. The message has the way out.
-final class HaltException extends Exception {
+public final class HaltException extends Exception {
   private static final long serialVersionUID = 1L;
+
+  private static final String MISSED_MARKER = "the source has compacted a transaction";
 
   HaltException(String reason) {
     super(reason);
+  }
+
+  static HaltException missedMarker(TopicPartition name, long start) {
+    return new HaltException(
+        "%s of %s that is open here from offset %d, so its outcome is unknown. 'millrace mirror resume --truncate' copies the partitions with open transactions again"
+            .formatted(MISSED_MARKER, name, start));
+  }
+
+  /// Whether a topic that has halted for this reason can continue only without its open
+  /// transactions.
+  public static boolean isMissedMarker(String reason) {
+    return reason.startsWith(MISSED_MARKER);
   }
 
   static HaltException diverged(TopicPartition name, long from, long end) {

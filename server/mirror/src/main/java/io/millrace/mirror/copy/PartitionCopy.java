@@ -21,6 +21,7 @@ import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -55,6 +56,9 @@ public final class PartitionCopy {
   @GuardedBy("lock")
   private boolean hasTransactions;
 
+  @GuardedBy("lock")
+  private final MarkerWatch markers = new MarkerWatch();
+
   /// The source has no records below this offset, and the gap is reported.
   @GuardedBy("lock")
   private long sourceStart;
@@ -79,10 +83,6 @@ public final class PartitionCopy {
   @GuardedBy("lock")
   private boolean isComparisonDue;
 
-  /// Whether compaction at the source may have removed the marker of a transaction that is open
-  /// here.
-  private volatile boolean mayLackMarker;
-
   private volatile String problem = "";
   private volatile int sourceLeader = -1;
 
@@ -99,7 +99,8 @@ public final class PartitionCopy {
     this.mirror = topic.mirror();
     this.name = new TopicPartition(topic.name(), partition.name().partition());
     this.hasTransactions =
-        log.activeProducers().stream().anyMatch(each -> each.coordinatorEpoch() >= 0);
+        log.activeProducers().stream()
+            .anyMatch(each -> each.coordinatorEpoch() >= 0 || each.transactionStartOffset() >= 0);
     this.sourceStart = topic.partitions().get(name.partition()).startOffset();
   }
 
@@ -188,28 +189,32 @@ public final class PartitionCopy {
   }
 
   /// The open transactions whose markers may be among the offsets that a response skips.
-  List<ActiveProducer> openBeforeGap(PartitionData data) throws IOException, HaltException {
+  List<ActiveProducer> openBeforeGap(Position asked, PartitionData data)
+      throws IOException, HaltException {
     lock.lock();
     try {
-      MirroredTopicRecord topic = copying();
-      if (topic == null
-          || !hasTransactions
-          || !mayBeOvertaken(topic)
-          || !FetchedBatches.of(
-                  name, LogQueries.bytes(data.records()), log.logEndOffset(), lastEpoch())
-              .hasGaps()) {
+      if (isInDoubt) {
+        markers.forget();
+      }
+      if (!hasTransactions || asked.overlaps || !position().equals(asked)) {
         return List.of();
       }
-      return log.activeProducers().stream()
-          .filter(each -> each.transactionStartOffset() >= 0)
-          .toList();
+      long end = log.logEndOffset();
+      FetchedBatches batches =
+          FetchedBatches.of(name, LogQueries.bytes(data.records()), end, lastEpoch());
+      List<ActiveProducer> open = new ArrayList<>();
+      for (ActiveProducer each :
+          batches.hasGaps() ? log.activeProducers() : List.<ActiveProducer>of()) {
+        if (each.transactionStartOffset() >= 0
+            && markers.mayLackMarker(
+                each.producerId(), batches.bytes(), end, services.clock().nanos())) {
+          open.add(each);
+        }
+      }
+      return open;
     } finally {
       lock.unlock();
     }
-  }
-
-  void noteMissedMarker() {
-    mayLackMarker = true;
   }
 
   /// Appends the records of a response to a fetch from `asked`.
@@ -255,7 +260,10 @@ public final class PartitionCopy {
       }
       hasTransactions |= batches.hasTransactions();
       if (batches.bytes().hasRemaining()) {
-        append(batches.bytes(), flushes);
+        append(batches.bytes().duplicate(), flushes);
+        if (batches.hasTransactions() && log.config().retention().isCompacting()) {
+          markers.noteCopied(batches.bytes(), services.clock().nanos(), deleteRetentionMs());
+        }
       } else if (end < asked.offset && asked.offset == data.highWatermark()) {
         // The source has deleted all its records. Its next offset has to be this log's too.
         append(BatchHeader.empty(asked.offset - 1, asked.offset - 1, batches.lastEpoch()), flushes);
@@ -285,7 +293,6 @@ public final class PartitionCopy {
       aheadBytes = 0;
     }
     aheadBytes += batches.remaining();
-    mayLackMarker = false;
     var _ = partition.appendMirrored(batches, flushes);
   }
 
@@ -293,20 +300,19 @@ public final class PartitionCopy {
   /// log.
   @GuardedBy("lock")
   private boolean mayLackTombstones(MirroredTopicRecord topic) {
-    return mayBeOvertaken(topic) && lagMs(topic) > MIN_TOMBSTONE_MS;
-  }
-
-  @GuardedBy("lock")
-  private boolean mayBeOvertaken(MirroredTopicRecord topic) {
     return log.config().retention().isCompacting()
         && log.logEndOffset() > log.logStartOffset()
-        && lagMs(topic)
-            > services
-                .broker()
-                .node()
-                .settings()
-                .topic(services.image(), partition.name().topic())
-                .get(TopicKeys.DELETE_RETENTION_MS);
+        && lagMs(topic) > MIN_TOMBSTONE_MS
+        && lagMs(topic) > deleteRetentionMs();
+  }
+
+  private long deleteRetentionMs() {
+    return services
+        .broker()
+        .node()
+        .settings()
+        .topic(services.image(), partition.name().topic())
+        .get(TopicKeys.DELETE_RETENTION_MS);
   }
 
   /// Notes a fetch without an error. A fetch session does not mention partitions without news.
@@ -417,7 +423,7 @@ public final class PartitionCopy {
           .cut(log.logEndOffset())
           .storedEnd(log.firstOffset() < log.logStartOffset() ? log.logStartOffset() : 0)
           .lastEpoch(lastEpoch())
-          .mayLackTombstones(mayLackMarker || (topic != null && mayLackTombstones(topic)))
+          .mayLackTombstones(topic != null && mayLackTombstones(topic))
           .isAgreed(partition.isAgreed())
           .hasTransactions(hasTransactions)
           .sourceEnd(progress.sourceEnd())

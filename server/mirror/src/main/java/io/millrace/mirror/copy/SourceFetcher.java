@@ -239,7 +239,7 @@ final class SourceFetcher {
     } else if (data.errorCode() != ErrorCode.NONE.code()) {
       throw new IOException("the source answers " + ErrorCode.forCode(data.errorCode()));
     } else {
-      for (ActiveProducer open : asked.copy().openBeforeGap(data)) {
+      for (ActiveProducer open : asked.copy().openBeforeGap(asked.position(), data)) {
         flushes.handOver();
         discontinuities().requireMarker(asked, open);
       }

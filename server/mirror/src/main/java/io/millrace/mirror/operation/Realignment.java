@@ -3,6 +3,7 @@ package io.millrace.mirror.operation;
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.metadata.record.MirroredTopicRecord.MirroredPartition;
+import io.millrace.mirror.copy.HaltException;
 import io.millrace.mirror.remote.BatchComparison;
 import io.millrace.mirror.remote.Brokers;
 import io.millrace.mirror.remote.ClusterView;
@@ -65,10 +66,11 @@ record Realignment(Operation operation) {
                 : endOfEqualRecords(source, name, start, Math.min(cut, copy.highWatermark()));
         cut = Math.min(cut, bound);
         // The markers of open transactions may be among the records that the source has deleted.
-        cut = start > cut ? Math.min(cut, copy.lastStableOffset()) : cut;
+        boolean mayLackMarkers = start > cut || HaltException.isMissedMarker(topic.reason());
+        cut = mayLackMarkers ? Math.min(cut, copy.lastStableOffset()) : cut;
         cuts.put(name, cut);
         MirroredPartition planned = plan(name, before, copy, cut, start, warnings);
-        partitions.add(start > cut ? resetIfEmpty(name, planned) : planned);
+        partitions.add(mayLackMarkers ? resetIfEmpty(name, planned) : planned);
       }
       records.add(
           Truncations.leadingTo(
