@@ -5,10 +5,13 @@ import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.transaction.TransactionFollowUps;
 import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Deletion;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AlterTrashRequest;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Has the controller record the outcome of a transaction for deleted topics, which no marker
 /// reaches ([Deletion]).
@@ -27,11 +31,22 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
   private final TrashChannel controller;
   private final Clock clock;
 
+  /// The topics whose deletion this broker has just seen. For those, no wall clock is trusted.
+  private final Map<Uuid, Deadline> recent = new ConcurrentHashMap<>();
+
   public DeletedTopicMarkers(ClusterMetadata metadata, TrashChannel controller, Clock clock) {
 
     this.metadata = metadata;
     this.controller = controller;
     this.clock = clock;
+  }
+
+  void noteDeletions(ImageDelta delta) {
+    if (!delta.deletedTopics().isEmpty()) {
+      recent.values().removeIf(clock::isPast);
+      Deadline end = clock.deadlineIn(Duration.ofMillis(CLOCK_SKEW_MS));
+      delta.deletedTopics().forEach(topic -> recent.put(topic.id(), end));
+    }
   }
 
   @Override
@@ -63,7 +78,9 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
   /// Spares the controller the transactions of a later topic with the same name. A start in the
   /// future shows that a clock was set back, and proves nothing.
   private boolean beganAfter(TransactionFollowUps.Ending ending, Deletion deletion) {
-    return ending.startMs() > deletion.deletedMs() + CLOCK_SKEW_MS
+    Deadline end = recent.get(deletion.key().topicId());
+    return (end == null || clock.isPast(end))
+        && ending.startMs() > deletion.deletedMs() + CLOCK_SKEW_MS
         && ending.startMs() <= clock.wallMs();
   }
 

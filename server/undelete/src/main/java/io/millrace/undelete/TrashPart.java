@@ -14,6 +14,7 @@ import java.util.List;
 /// The deleted topics that can be undeleted.
 final class TrashPart implements Part {
   private final TrashUpkeep upkeep;
+  private final DeletedTopicMarkers markers;
   private final List<Route<?>> routes = new ArrayList<>();
 
   TrashPart(BrokerServices broker) {
@@ -23,10 +24,8 @@ final class TrashPart implements Part {
     UndeletedTransactions transactions =
         new UndeletedTransactions(link.metadata(), broker.transactions().lostMarkers());
     broker.hooks().leadership().add(transactions);
-    broker
-        .hooks()
-        .transactionEnds()
-        .add(new DeletedTopicMarkers(link.metadata(), channel, broker.node().host().clock()));
+    markers = new DeletedTopicMarkers(link.metadata(), channel, link.clock());
+    broker.hooks().transactionEnds().add(markers);
     upkeep =
         new TrashUpkeep(
             node.host(),
@@ -53,6 +52,7 @@ final class TrashPart implements Part {
 
   @Override
   public void onImage(ImageDelta delta) {
+    markers.noteDeletions(delta);
     upkeep.onImage(delta);
   }
 

@@ -400,6 +400,7 @@ final class UndeleteTest {
                     operator.admin().topics().delete("a");
                     if (hasSuccessor) {
                       fill(operator, "a", 1, "other");
+                      scenario.cluster.node(1).host().jumpWallClock(Duration.ofMinutes(30));
                     }
                   };
               assertThat(catchThrowable(() -> transactions.run(work))).isNull();
