@@ -39,6 +39,12 @@ final class AddVoter extends AdminCommand {
     try {
       client.addVoter(id, address);
     } catch (ClusterOperations.RefusedException e) {
+      if (e.isTemporary()) {
+        throw new IOException(
+            "node %d has not become a voter in time. Check that it runs as a controller at %s, and run this command again (%s)"
+                .formatted(id, address, e.getMessage()),
+            e);
+      }
       // Even a first run can get this: a broker repeats the request after an election.
       if (e.error() != ErrorCode.DUPLICATE_VOTER) {
         throw e;

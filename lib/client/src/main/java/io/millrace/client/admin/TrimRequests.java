@@ -72,7 +72,8 @@ record TrimRequests(Cluster cluster) {
                             .build(),
                     (name, parts) ->
                         DeleteRecordsTopic.builder().name(name).partitions(parts).build()))
-            .timeoutMs((int) cluster.settings().requestTimeout().toMillis())
+            // The leader has to give up first, or its response could not tell why.
+            .timeoutMs((int) cluster.settings().requestTimeout().toMillis() / 3)
             .build();
     DeleteRecordsResponse response =
         (DeleteRecordsResponse)
@@ -85,6 +86,11 @@ record TrimRequests(Cluster cluster) {
         ErrorCode error = ErrorCode.forCode(result.errorCode());
         if (error == ErrorCode.NONE) {
           left.remove(partition);
+        } else if (error == ErrorCode.REQUEST_TIMED_OUT) {
+          reason =
+              Optional.of(
+                  "not all replicas of %s have confirmed it, so its records may return. Repeat it when they are in sync (%s)"
+                      .formatted(partition, error));
         } else if (error.isRetriable()) {
           reason = Optional.of(error.toString());
         } else {
