@@ -63,7 +63,7 @@ public final class MirrorSite {
   final SimulatedHost operator;
 
   /// They see the connections to the other cluster that are opened from now on.
-  final List<Tap> taps = new ArrayList<>();
+  public final List<Tap> taps = new ArrayList<>();
 
   /// Starts a cluster, whose name has four characters.
   public MirrorSite(Simulation simulation, String name, int nodes, String... changes) {

@@ -15,7 +15,7 @@ public final class Entry {
   public static final long NEVER = Long.MAX_VALUE;
 
   /// The most that one record takes in a log, with the header of its batch and a marker.
-  static final int MAX_BYTES = 300;
+  private static final int MAX_BYTES = 300;
 
   private static final String HEADER = "id";
 
@@ -36,6 +36,9 @@ public final class Entry {
 
   int partition;
   long offset = -1;
+
+  /// Its share of its batch and of a marker.
+  int bytes = MAX_BYTES;
 
   /// When the cluster acknowledged or showed it. From then on it has to be readable.
   long dueNanos = NEVER;
@@ -88,6 +91,13 @@ public final class Entry {
 
   public static int idOf(StoredRecord<?, ?> record) {
     return Integer.parseInt(Objects.requireNonNull(record.header(HEADER)));
+  }
+
+  /// The records that brokers write, such as dead letters, may have none.
+  static boolean hasId(RecordCursor record) {
+    boolean hasId = record.nextHeader() && record.headerKey().equals(HEADER);
+    record.rewindHeaders();
+    return hasId;
   }
 
   /// The id is in the first header.

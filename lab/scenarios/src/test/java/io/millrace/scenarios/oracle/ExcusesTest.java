@@ -85,6 +85,17 @@ final class ExcusesTest {
       case EXPIRED_TOMBSTONE ->
           List.of(
               new Case(
+                  "mirror",
+                  "the mirror has kept it",
+                  (history, hasBug) -> {
+                    history.set("cleanup.policy", "compact");
+                    history.set("delete.retention.ms", "500");
+                    history.write("-a", "d");
+                    MirrorAudit audit = new MirrorAudit();
+                    audit.noteFetched(history.at(3).id);
+                    audit.check(history.without(0), history.recordsWithout(hasBug ? 3 : 0, 3));
+                  }),
+              new Case(
                   "topic",
                   LOST,
                   (history, hasBug) -> {

@@ -148,6 +148,10 @@ public final class Ledger {
         while (record.next()) {
           Entry entry = entry(Entry.idOf(record));
           entry.isByName = isByName;
+          entry.bytes =
+              Math.ceilDiv(
+                  batch.sizeInBytes() + (batch.isTransactional() ? TopicLedger.MARKER_BYTES : 0),
+                  batch.recordCount());
           if (entry.topic != topic) {
             entry.topic = topic;
             entry.partition = data.index();

@@ -1,6 +1,16 @@
 package io.millrace.scenarios.oracle;
 
+import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.protocol.RecordData;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.DecompressionLimit;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.protocol.record.RecordCursor;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +26,44 @@ public final class MirrorAudit {
 
   /// The copy follows a change of settings some seconds late, so it may lack more than its source.
   private final Map<Entry, Excuse> removed = new HashMap<>();
+
+  /// The ids of the tombstones that the source has sent to the mirror.
+  private final Set<Integer> fetched = new HashSet<>();
+
+  /// Reads the responses that the mirror gets from its source.
+  public Tap tap() {
+    return exchange -> {
+      if (exchange.api() == ApiKey.FETCH) {
+        exchange.onAnswer(
+            FetchResponse.class,
+            response ->
+                response
+                    .responses()
+                    .forEach(topic -> topic.partitions().forEach(this::noteTombstones)));
+      }
+    };
+  }
+
+  private void noteTombstones(FetchResponse.PartitionData data) {
+    if (data.records() instanceof RecordData.Buffer(ByteBuffer bytes)) {
+      for (BatchCursor batch = RecordBatches.over(bytes); batch.next(); ) {
+        try (RecordCursor record = batch.records(DecompressionLimit.UNLIMITED)) {
+          while (record.next()) {
+            if (!record.hasValue() && Entry.hasId(record)) {
+              noteFetched(Entry.idOf(record));
+            }
+          }
+        } catch (InvalidBatchException _) {
+          // The mirror refuses a damaged batch too.
+          return;
+        }
+      }
+    }
+  }
+
+  void noteFetched(int tombstoneId) {
+    fetched.add(tombstoneId);
+  }
 
   public void check(TopicAudit source, List<StoredRecord<String, String>> copy) {
     Excuses excuses = source.ledger.excuses();
@@ -50,6 +98,36 @@ public final class MirrorAudit {
             entry.id,
             source.topic.loss(entry).or(() -> Optional.ofNullable(removed.get(entry))),
             () -> "the mirror lacks " + entry);
+      }
+    }
+    checkDeletedKeys(source, copied);
+  }
+
+  /// A tombstone may expire in the copy, but only after the values before it.
+  private void checkDeletedKeys(TopicAudit source, Set<Entry> copied) {
+    Map<String, Entry> newest = new HashMap<>();
+    copied.forEach(
+        each ->
+            newest.merge(
+                TopicAudit.slot(each),
+                each,
+                (one, other) -> one.offset > other.offset ? one : other));
+    for (Entry entry : source.topic.entries) {
+      Entry last = newest.get(TopicAudit.slot(entry));
+      if (last != null
+          && !last.isTombstone
+          && last.offset < entry.offset
+          && entry.topic == source.topic
+          && entry.dueNanos != Entry.NEVER
+          && fetched.contains(entry.id)) {
+        source
+            .ledger
+            .excuses()
+            .require(
+                NAME,
+                entry.id,
+                source.topic.loss(entry),
+                () -> "%s was erased by %s, but the mirror has kept it".formatted(last, entry));
       }
     }
   }

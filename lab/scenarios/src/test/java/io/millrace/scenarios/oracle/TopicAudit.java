@@ -60,7 +60,7 @@ public final class TopicAudit {
     }
   }
 
-  private static String slot(Entry entry) {
+  static String slot(Entry entry) {
     return entry.partition + " " + entry.key;
   }
 

@@ -24,6 +24,11 @@ public final class TopicLedger {
   /// Markers of transactions that have added a partition, but have sent no record to it.
   private static final int EMPTY_TRANSACTIONS = 5;
 
+  static final int MARKER_BYTES = 78;
+
+  /// Those of empty transactions, and those that a new coordinator repeats.
+  private static final int EXTRA_MARKERS = 20;
+
   public final Uuid id;
   final List<Entry> entries = new ArrayList<>();
   final Set<String> names = new TreeSet<>();
@@ -143,7 +148,8 @@ public final class TopicLedger {
     } else if (latestMs - entry.timestampMs > retentionMs) {
       return Optional.of(Excuse.RETENTION_TIME);
     } else if (retentionBytes < Long.MAX_VALUE
-        && (later(entry).count() + EMPTY_TRANSACTIONS) * Entry.MAX_BYTES >= retentionBytes) {
+        && later(entry).mapToLong(each -> each.bytes).sum() + EXTRA_MARKERS * MARKER_BYTES
+            >= retentionBytes) {
       return Optional.of(Excuse.RETENTION_SIZE);
     }
     return Optional.empty();

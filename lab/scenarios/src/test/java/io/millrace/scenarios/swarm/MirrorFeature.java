@@ -37,6 +37,7 @@ final class MirrorFeature implements Feature {
   public void setUp() {
     if (standby == null) {
       MirrorSite fresh = new MirrorSite(world.simulation(), "mi" + standbys++ + "-", 1);
+      fresh.taps.add(audit.tap());
       boolean followsStart = dice.percent(50);
       String source =
           world.site().cluster().addresses().stream()
