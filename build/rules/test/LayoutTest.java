@@ -30,6 +30,11 @@ final class LayoutTest {
       Pattern.compile("(?m)^import (?:static )?([a-z0-9.]+)\\.[A-Z]");
   private static final Pattern TAG = Pattern.compile("@Tag\\(\"(\\w*)");
 
+  private static final Pattern TEST_METHOD =
+      Pattern.compile(" +@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b.*");
+  private static final Pattern TYPE =
+      Pattern.compile(" *([a-z]+ )*(class|record|interface) (\\w+).*");
+
   private record Source(
       String module, boolean isTest, String packageName, String name, String text) {}
 
@@ -47,6 +52,12 @@ final class LayoutTest {
     write(root, "server/broker/src/main/java/b/Core.java", "import q.Queues;");
     write(root, "server/broker/src/test/java/b/CoreTest.java", "@Tag(\"weekly\")");
     write(root, "server/broker/src/test/java/c/Contract.java", "@Tag(\"long\")");
+    write(root, "cli/src/test/java/d/SomeTests.java", "class SomeTests {\n  @Test");
+    write(
+        root,
+        "cli/src/test/java/d/OneTest.java",
+        "class OneTest {\n  static class In {\n    @Test");
+    write(root, "cli/src/test/java/d/TwoTest.java", "class TwoTest {}\nclass OtherTest {\n  @Test");
     for (int i = 0; i < MAX_TYPES_IN_A_PACKAGE; i++) {
       write(root, "server/broker/src/test/java/b/T" + i + ".java", "");
     }
@@ -56,6 +67,9 @@ final class LayoutTest {
                 assertThat(each)
                     .startsWith("Core in server/broker imports from the feature server/queue"),
             each -> assertThat(each).startsWith("CoreTest has the unknown tag weekly"),
+            each -> assertThat(each).startsWith("SomeTests has a test that never runs"),
+            each -> assertThat(each).startsWith("OneTest has a test that never runs"),
+            each -> assertThat(each).startsWith("TwoTest has a test that never runs"),
             each -> assertThat(each).startsWith("Contract has the tag long"),
             each ->
                 assertThat(each).startsWith("The test package b in server/broker has 41 types"));
@@ -74,6 +88,7 @@ final class LayoutTest {
       if (source.isTest) {
         sizes.merge(source.packageName + " in " + source.module, 1, Integer::sum);
         checkTags(source, violations);
+        checkTestClasses(source, violations);
       } else if (!USERS_OF_FEATURES.contains(source.module)) {
         checkImports(source, features, violations);
       }
@@ -113,6 +128,27 @@ final class LayoutTest {
         violations.add(
             "%s has the tag %s, where no part finds it. Tag the test classes."
                 .formatted(source.name, tag.group(1)));
+      }
+    }
+  }
+
+  /// Finds tests in classes that nothing runs. The formatter's indentation shows a method's class.
+  private static void checkTestClasses(Source source, List<String> violations) {
+    Map<Integer, Boolean> runsByIndent = new TreeMap<>();
+    for (String line : source.text.lines().toList()) {
+      int indent = line.length() - line.stripLeading().length();
+      Matcher type = TYPE.matcher(line);
+      if (type.matches()) {
+        boolean isFound =
+            indent == 0
+                ? type.group(3).equals(source.name) && source.name.matches(".*(Test|IT)")
+                : !line.contains("static ");
+        runsByIndent.put(indent, isFound || line.contains("abstract "));
+      } else if (TEST_METHOD.matcher(line).matches()
+          && !runsByIndent.getOrDefault(indent - 2, true)) {
+        violations.add(
+            "%s has a test that never runs. Put it into the class of a file *Test.java, or into a @Nested class."
+                .formatted(source.name));
       }
     }
   }

@@ -34,7 +34,9 @@ public final class Runner {
       boolean hasPassed = outcomes.stream().noneMatch(Outcome::hasFailed);
       if (hasPassed
           && needsTests(options)
-          && outcomes.stream().allMatch(each -> Report.tests(each) == 0)) {
+          && outcomes.size() == jobs.size()
+          && outcomes.stream()
+              .allMatch(each -> each.exitCode().isPresent() && Report.tests(each) == 0)) {
         throw new UsageException(
             "no test of the part '%s' is selected. A test with a tag runs in the part of that name, as in 'build/test interop -Dtest=FailoverTest'"
                 .formatted(options.part()));
@@ -66,8 +68,7 @@ public final class Runner {
 
   /// Whether a run without any test shows a mistake in the selection.
   private static boolean needsTests(Options options) {
-    return options.limit().isEmpty()
-        && (!hasChecks(options) || options.properties().containsKey("test"));
+    return !hasChecks(options) || options.properties().containsKey("test");
   }
 
   /// The long tests only compute, while many others wait.

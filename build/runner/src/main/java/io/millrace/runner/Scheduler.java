@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -57,11 +59,12 @@ final class Scheduler {
     builder.environment().putAll(job.environment());
     long began = System.nanoTime();
     Process process = builder.start();
-    Thread onExit = new Thread(() -> kill(process));
+    Set<ProcessHandle> children = ConcurrentHashMap.newKeySet();
+    Thread onExit = new Thread(() -> kill(process, children));
     try {
       Runtime.getRuntime().addShutdownHook(onExit);
       process.getOutputStream().close();
-      boolean hasEnded = process.waitFor(limitNanos, TimeUnit.NANOSECONDS);
+      boolean hasEnded = await(process, limitNanos, children);
       // The events are read before the kill, which could fail a test by ending its processes.
       return new Outcome(
           job,
@@ -69,16 +72,30 @@ final class Scheduler {
           Duration.ofNanos(System.nanoTime() - began),
           TestEvent.read(events));
     } finally {
-      kill(process);
+      kill(process, children);
       Runtime.getRuntime().removeShutdownHook(onExit);
     }
   }
 
-  private static void kill(Process process) {
-    if (process.isAlive()) {
-      List<ProcessHandle> descendants = process.descendants().toList();
-      process.destroyForcibly();
-      descendants.forEach(ProcessHandle::destroyForcibly);
+  /// Collects the descendants meanwhile, because they have another parent once the process has
+  /// ended.
+  private static boolean await(Process process, long limitNanos, Set<ProcessHandle> children)
+      throws InterruptedException {
+    long began = System.nanoTime();
+    for (long left = limitNanos; left > 0; left = limitNanos - (System.nanoTime() - began)) {
+      if (process.waitFor(Math.min(left, TimeUnit.SECONDS.toNanos(1)), TimeUnit.NANOSECONDS)) {
+        return true;
+      }
+      process.descendants().forEach(children::add);
     }
+    return false;
+  }
+
+  private static void kill(Process process, Set<ProcessHandle> children) {
+    if (process.isAlive()) {
+      process.descendants().forEach(children::add);
+      process.destroyForcibly();
+    }
+    children.forEach(ProcessHandle::destroyForcibly);
   }
 }

@@ -134,6 +134,8 @@ record TestJobs(Project project, Options options, Path logs) {
                 .strip()
                 .split("\\s+", -1)));
     Map<String, String> properties = configured("systemPropertyVariables", module);
+    // JUnit only warns of a test that it cannot run, such as a private method.
+    properties.put("junit.platform.discovery.issue.severity.critical", "WARNING");
     if (options.limit().isPresent()) {
       // Otherwise the last tests of a class that takes longer than the limit would never run.
       properties.put(

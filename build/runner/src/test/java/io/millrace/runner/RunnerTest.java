@@ -99,6 +99,13 @@ final class RunnerTest {
   }
 
   @Test
+  void aTestThatCannotRunFails() throws Exception {
+    compile("OneTest", "@Test void good() {} @Test private void hidden() {}");
+
+    assertThat(run("default").output).contains("default FAILED", "must not be private");
+  }
+
+  @Test
   void tagsSelectTheTests() throws Exception {
     compile(
         "OneTest",
@@ -118,6 +125,7 @@ final class RunnerTest {
     assertThat(run("default", "-Dtest=One*#other").exitCode).isEqualTo(2);
     assertThat(run("default", "-pl", "b").exitCode).isEqualTo(2);
     assertThat(run("chaos").exitCode).isEqualTo(2);
+    assertThat(run("long", "--limit", "1h").exitCode).isEqualTo(2);
   }
 
   @Test
