@@ -157,6 +157,7 @@ final class ManualTest {
   @Test
   void queues() throws Exception {
     Plan page = blocks("docs/queues.md");
+    page.step("consume jobs --queue workers").prints("resize", "crop", "publish");
     page.step("group lag").prints("workers  jobs-0");
     page.step("kafka-configs.sh").prints("Completed updating config");
     String imports =
