@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The source removes the marker of a transaction that is open in the copy.
 final class MissedMarkersTest extends TwoSites {
   /// Ends a transaction while the mirror is paused, and commits another of the same producer.
-  private void missMarker(boolean commits) {
+  private void missMarker(boolean commits, String... changedSettings) {
     mirror();
     SimulatedHost host = simulation.host("writer");
     AtomicBoolean mayEnd = new AtomicBoolean();
@@ -55,6 +55,9 @@ final class MissedMarkersTest extends TwoSites {
     pass(5);
     assertThat(west.status("a").ends()).containsExactly(3L);
     west.order(command("pause"));
+    if (changedSettings.length > 0) {
+      east.set("a", changedSettings);
+    }
     mayEnd.set(true);
     for (int i = 0; i < 4; i++) {
       pass(5);
@@ -92,6 +95,31 @@ final class MissedMarkersTest extends TwoSites {
   }
 
   @Test
+  void aCommitWhoseRecordsWereReplacedIsNoReasonToHalt() {
+    startCompacted();
+    east.set("a", "delete.retention.ms", "86400000");
+    missMarker(true);
+    east.write("a", "open");
+    pass(20);
+    west.losePower();
+    west.order(command("resume"));
+    west.awaitCopied();
+
+    assertThat(east.read("a")).doesNotContain("2=open");
+    assertThat(west.read("a")).containsAll(east.read("a"));
+  }
+
+  @Test
+  void aRetentionThatWasLoweredMeanwhileCounts() {
+    startCompacted();
+    east.set("a", "delete.retention.ms", "86400000");
+    missMarker(false, "delete.retention.ms", "1000");
+    west.order(command("resume"));
+
+    awaitHalted("a");
+  }
+
+  @Test
   void anAbortMarkerThatOutlivesItsRecordsIsNoReasonToHalt() {
     startCompacted();
     east.set("a", "delete.retention.ms", "86400000");
@@ -107,14 +135,15 @@ final class MissedMarkersTest extends TwoSites {
     startCompacted();
     missMarker(false);
     east.set("a", "delete.retention.ms", "86400000");
-    for (int attempt = 0; attempt < 2; attempt++) {
-      if (restarts) {
-        west.losePower();
-      }
-      west.order(command("resume"));
-      awaitHalted("a");
-      assertThat(west.status("a").problem()).contains("open here from offset 2");
+
+    if (restarts) {
+      west.losePower();
     }
+    west.order(command("resume"));
+    awaitHalted("a");
+    assertThat(west.status("a").problem()).contains("open here from offset 2");
+    assertThat(catchThrowable(() -> west.order(command("resume"))))
+        .hasMessageContaining("--truncate");
     if (restarts) {
       west.losePower();
     }

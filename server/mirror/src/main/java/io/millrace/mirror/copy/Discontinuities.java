@@ -5,13 +5,9 @@ import io.millrace.metadata.record.MirroredTopicRecord.MissedRange;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.state.MirrorStore;
 import io.millrace.protocol.RecordData;
-import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
-import io.millrace.protocol.record.BatchCursor;
-import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.log.DeferredFlushes;
-import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.segment.EpochEndOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -81,38 +77,6 @@ record Discontinuities(MirrorStore store, LogQueries source) {
         asked.position(),
         PartitionData.builder().highWatermark(end).records(new RecordData.Buffer(last)).build(),
         flushes);
-  }
-
-  /// Halts unless the source still has a record of a transaction that is open here: compaction
-  /// keeps its marker that long. Without it, the producer's next marker would decide the outcome.
-  void requireMarker(CopySession.Asked asked, ActiveProducer open)
-      throws IOException, InterruptedException, HaltException {
-    PartitionCopy copy = asked.copy();
-    if (!hasRecordOf(open, copy.name(), asked.position().offset())
-        && copy.position().equals(asked.position())) {
-      throw HaltException.missedMarker(copy.name(), open.transactionStartOffset());
-    }
-  }
-
-  private boolean hasRecordOf(ActiveProducer open, TopicPartition name, long end)
-      throws IOException, InterruptedException {
-    long next = Math.max(open.transactionStartOffset(), source.start(name));
-    while (next < end) {
-      long from = next;
-      BatchCursor batch = RecordBatches.over(source.read(name, from));
-      while (batch.next()) {
-        if (batch.baseOffset() < end
-            && batch.producerId() == open.producerId()
-            && batch.recordCount() > 0) {
-          return true;
-        }
-        next = batch.nextOffset();
-      }
-      if (next <= from) {
-        throw new IOException("the source delivers no records from offset " + from);
-      }
-    }
-    return false;
   }
 
   private void reportGap(PartitionCopy copy, MirroredTopicRecord topic, long from, long to)

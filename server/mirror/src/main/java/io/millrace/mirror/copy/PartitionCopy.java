@@ -1,6 +1,7 @@
 package io.millrace.mirror.copy;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.TopicKeys;
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirroredTopicRecord;
@@ -56,8 +57,20 @@ public final class PartitionCopy {
   @GuardedBy("lock")
   private boolean hasTransactions;
 
+  /// The `delete.retention.ms` of the metadata at the offset `retentionReadAt`.
   @GuardedBy("lock")
-  private final MarkerWatch markers = new MarkerWatch();
+  private long retentionMs;
+
+  @GuardedBy("lock")
+  private long retentionReadAt = Long.MIN_VALUE;
+
+  /// The lowest `delete.retention.ms` since the copy was last complete.
+  @GuardedBy("lock")
+  private long lowestRetentionMs;
+
+  /// How long the fetch took that last made the copy complete. Its response may have been that old.
+  @GuardedBy("lock")
+  private long completeFetchMs;
 
   /// The source has no records below this offset, and the gap is reported.
   @GuardedBy("lock")
@@ -102,6 +115,7 @@ public final class PartitionCopy {
         log.activeProducers().stream()
             .anyMatch(each -> each.coordinatorEpoch() >= 0 || each.transactionStartOffset() >= 0);
     this.sourceStart = topic.partitions().get(name.partition()).startOffset();
+    this.lowestRetentionMs = deleteRetentionMs();
   }
 
   public LedPartition partition() {
@@ -188,16 +202,14 @@ public final class PartitionCopy {
     isInDoubt = true;
   }
 
-  /// The open transactions whose markers may be among the offsets that a response skips.
-  List<ActiveProducer> openBeforeGap(Position asked, PartitionData data)
+  /// Empty unless a response may skip the marker of an open transaction.
+  Optional<MarkerCheck.Gap> gapIn(Position asked, PartitionData data)
       throws IOException, HaltException {
     lock.lock();
     try {
-      if (isInDoubt) {
-        markers.forget();
-      }
-      if (!hasTransactions || asked.overlaps || !position().equals(asked)) {
-        return List.of();
+      MirroredTopicRecord topic = copying();
+      if (topic == null || !hasTransactions || asked.overlaps || !position().equals(asked)) {
+        return Optional.empty();
       }
       long end = log.logEndOffset();
       FetchedBatches batches =
@@ -206,12 +218,14 @@ public final class PartitionCopy {
       for (ActiveProducer each :
           batches.hasGaps() ? log.activeProducers() : List.<ActiveProducer>of()) {
         if (each.transactionStartOffset() >= 0
-            && markers.mayLackMarker(
-                each.producerId(), batches.bytes(), end, services.clock().nanos())) {
+            && MarkerCheck.maySkipMarker(each.producerId(), batches.bytes(), end)) {
           open.add(each);
         }
       }
-      return open;
+      return open.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              new MarkerCheck.Gap(open, lagMs(topic) + completeFetchMs, lowestRetentionMs));
     } finally {
       lock.unlock();
     }
@@ -260,10 +274,7 @@ public final class PartitionCopy {
       }
       hasTransactions |= batches.hasTransactions();
       if (batches.bytes().hasRemaining()) {
-        append(batches.bytes().duplicate(), flushes);
-        if (batches.hasTransactions() && log.config().retention().isCompacting()) {
-          markers.noteCopied(batches.bytes(), services.clock().nanos(), deleteRetentionMs());
-        }
+        append(batches.bytes(), flushes);
       } else if (end < asked.offset && asked.offset == data.highWatermark()) {
         // The source has deleted all its records. Its next offset has to be this log's too.
         append(BatchHeader.empty(asked.offset - 1, asked.offset - 1, batches.lastEpoch()), flushes);
@@ -306,13 +317,21 @@ public final class PartitionCopy {
         && lagMs(topic) > deleteRetentionMs();
   }
 
+  /// Reading a topic's settings costs too much for every fetch.
+  @GuardedBy("lock")
   private long deleteRetentionMs() {
-    return services
-        .broker()
-        .node()
-        .settings()
-        .topic(services.image(), partition.name().topic())
-        .get(TopicKeys.DELETE_RETENTION_MS);
+    ClusterImage image = services.image();
+    if (retentionReadAt != image.offset()) {
+      retentionReadAt = image.offset();
+      retentionMs =
+          services
+              .broker()
+              .node()
+              .settings()
+              .topic(image, partition.name().topic())
+              .get(TopicKeys.DELETE_RETENTION_MS);
+    }
+    return retentionMs;
   }
 
   /// Notes a fetch without an error. A fetch session does not mention partitions without news.
@@ -321,6 +340,14 @@ public final class PartitionCopy {
     try {
       problem = "";
       progress.noteFetched(log.logEndOffset(), askedNanos, now);
+      boolean isComplete = progress.lagMs(now) == 0;
+      if (isComplete) {
+        completeFetchMs = (now - askedNanos) / 1_000_000;
+      }
+      if (hasTransactions) {
+        lowestRetentionMs =
+            Math.min(isComplete ? Long.MAX_VALUE : lowestRetentionMs, deleteRetentionMs());
+      }
 
     } finally {
       lock.unlock();

@@ -15,7 +15,6 @@ import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.storage.log.DeferredFlushes;
-import io.millrace.storage.producer.ActiveProducer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -239,9 +238,10 @@ final class SourceFetcher {
     } else if (data.errorCode() != ErrorCode.NONE.code()) {
       throw new IOException("the source answers " + ErrorCode.forCode(data.errorCode()));
     } else {
-      for (ActiveProducer open : asked.copy().openBeforeGap(asked.position(), data)) {
+      Optional<MarkerCheck.Gap> gap = asked.copy().gapIn(asked.position(), data);
+      if (gap.isPresent()) {
         flushes.handOver();
-        discontinuities().requireMarker(asked, open);
+        new MarkerCheck(new LogQueries(services.sources().of(mirror))).run(asked, gap.get());
       }
       asked.copy().take(asked.position(), data, flushes);
     }

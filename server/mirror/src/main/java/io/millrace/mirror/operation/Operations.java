@@ -5,6 +5,7 @@ import io.millrace.metadata.Partition;
 import io.millrace.metadata.mirror.MirrorState;
 import io.millrace.metadata.record.MirrorRecord;
 import io.millrace.metadata.record.MirroredTopicRecord;
+import io.millrace.mirror.copy.HaltException;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.mirror.state.MirrorStore;
 import io.millrace.mirror.state.Refusal;
@@ -129,7 +130,8 @@ public final class Operations {
       new Realignment(operation).run(halted);
     } else {
       for (MirroredTopicRecord topic : halted) {
-        if (topic.reason().equals(Setup.REVERSING)) {
+        if (topic.reason().equals(Setup.REVERSING)
+            || HaltException.isMissedMarker(topic.reason())) {
           throw new Refusal("topic '%s' is halted: %s", topic.name(), topic.reason());
         }
         topics.add(topic.toBuilder().completeMs(operation.services.clock().wallMs()).build());

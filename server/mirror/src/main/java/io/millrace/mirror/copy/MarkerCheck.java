@@ -1,0 +1,124 @@
+package io.millrace.mirror.copy;
+
+import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.config.TopicKeys;
+import io.millrace.mirror.remote.BatchComparison;
+import io.millrace.mirror.remote.Brokers;
+import io.millrace.mirror.remote.LogQueries;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DescribeConfigsRequest;
+import io.millrace.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
+import io.millrace.protocol.message.DescribeConfigsResponse;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.segment.LogSlice;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// Halts a copy whose source may have compacted the marker of a transaction that is open here. The
+/// producer's next marker would otherwise decide the outcome. Compaction keeps a marker for
+/// `delete.retention.ms` after the last of its records has gone.
+record MarkerCheck(LogQueries source) {
+  /// A response that lacks offsets.
+  ///
+  /// @param open the transactions whose markers may have been at those offsets
+  /// @param lagMs how long ago the copy was complete
+  /// @param retentionMs the lowest `delete.retention.ms` that the copy has had since then
+  record Gap(List<ActiveProducer> open, long lagMs, long retentionMs) {}
+
+  private interface Batches {
+    ByteBuffer from(long offset) throws IOException, InterruptedException;
+  }
+
+  /// Whether the batches that continue a log at `end` have room for a removed marker before the
+  /// producer's next record.
+  static boolean maySkipMarker(long producerId, ByteBuffer batches, long end) {
+    boolean hasGap = false;
+    long next = end;
+    for (BatchCursor batch = RecordBatches.over(batches); batch.next(); next = batch.nextOffset()) {
+      hasGap |=
+          batch.baseOffset() > next
+              || (batch.recordCount() == 0 && (batch.isControl() || !batch.hasProducerId()));
+      if (batch.producerId() == producerId && batch.recordCount() > 0) {
+        // Even the abort of a later transaction hides only records that the source has removed.
+        return hasGap && !BatchComparison.isAbort(batch);
+      }
+    }
+    return hasGap;
+  }
+
+  void run(CopySession.Asked asked, Gap gap)
+      throws IOException, InterruptedException, HaltException {
+    TopicPartition name = asked.copy().name();
+    // The copy follows a change of the setting some seconds late.
+    if (gap.lagMs <= gap.retentionMs && gap.lagMs <= sourceRetentionMs(name.topic())) {
+      return;
+    }
+    PartitionLog log = asked.copy().partition().log();
+    long end = log.logEndOffset();
+    for (ActiveProducer open : gap.open) {
+      if (hasRecord(open, offset -> read(log, offset, end), log.logStartOffset(), end)
+          && !hasRecord(open, offset -> source.read(name, offset), source.start(name), end)
+          && asked.copy().position().equals(asked.position())) {
+        throw HaltException.missedMarker(name, open.transactionStartOffset());
+      }
+    }
+  }
+
+  /// Returns -1 if the source does not tell.
+  private long sourceRetentionMs(String topic) throws IOException, InterruptedException {
+    String key = TopicKeys.DELETE_RETENTION_MS.name();
+    var resource =
+        DescribeConfigsResource.builder()
+            .resourceType(ConfigResource.Type.TOPIC.id())
+            .resourceName(topic)
+            .configurationKeys(List.of(key));
+    var request = DescribeConfigsRequest.builder().resources(List.of(resource.build())).build();
+    Brokers cluster = source.cluster();
+    return cluster
+        .call(
+            cluster.view().responder(),
+            ApiKey.DESCRIBE_CONFIGS,
+            4,
+            request,
+            DescribeConfigsResponse.class)
+        .results()
+        .stream()
+        .flatMap(result -> result.configs().stream())
+        .filter(setting -> setting.name().equals(key) && setting.value() != null)
+        .mapToLong(setting -> Long.parseLong(String.valueOf(setting.value()).strip()))
+        .findAny()
+        .orElse(-1);
+  }
+
+  private static ByteBuffer read(PartitionLog log, long offset, long end) throws IOException {
+    try (LogSlice slice = log.read(offset, 1 << 20, end, true).orThrow()) {
+      return LogQueries.bytes(slice);
+    }
+  }
+
+  private static boolean hasRecord(ActiveProducer open, Batches log, long start, long end)
+      throws IOException, InterruptedException {
+    long next = Math.max(open.transactionStartOffset(), start);
+    while (next < end) {
+      long from = next;
+      BatchCursor batch = RecordBatches.over(log.from(from));
+      while (batch.next()) {
+        if (batch.baseOffset() < end
+            && batch.producerId() == open.producerId()
+            && batch.recordCount() > 0) {
+          return true;
+        }
+        next = batch.nextOffset();
+      }
+      if (next <= from) {
+        throw new IOException("one cluster delivers no records from offset " + from);
+      }
+    }
+    return false;
+  }
+}
