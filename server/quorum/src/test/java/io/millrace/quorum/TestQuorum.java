@@ -193,6 +193,8 @@ final class TestQuorum implements AutoCloseable {
         return offset;
       }
       try {
+        // An append that fails may be committed all the same.
+        offset = leader.recorder.size() + records.size() - 1L;
         offset = leader.log.append(epoch, records);
         if (leader.recorder.awaitCommitted(offset, epoch)) {
           assertThat(leader.recorder.record(offset)).isEqualTo(records.getLast());
