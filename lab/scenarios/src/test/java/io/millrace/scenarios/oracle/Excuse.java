@@ -54,6 +54,9 @@ public enum Excuse {
   /// A rejected job has no dead letter and was delivered again, because the record of the rejection
   /// is reported as lost.
   LOST_REJECTION,
+
+  /// A job comes again because its acceptance may be among the lost offsets of the state topic.
+  LOST_ACCEPTANCE,
   /// The dead letter of a job may have been at an offset that is reported as lost.
   LOST_DEAD_LETTER
 }

@@ -250,6 +250,20 @@ final class ExcusesTest {
           List.of(
               new Case(
                   "queue", WAITS, (history, hasBug) -> skipJobs(history, 4, 3, hasBug ? 1 : 2)));
+      case LOST_ACCEPTANCE ->
+          List.of(
+              new Case(
+                  "queue",
+                  "was delivered again",
+                  (history, hasBug) -> {
+                    QueueAudit queue = new QueueAudit(history.ledger);
+                    var job = history.recordsWithout().getFirst();
+                    history.topic.bornNanos = 0;
+                    queue.onAccepted(job, Span.open(0, 5));
+                    history.reportLost(QueueAudit.STATE, hasBug ? 4 : 5);
+                    queue.onDelivered(job);
+                    var _ = queue.settleJobs(history.without(), Map.of());
+                  }));
       case LOST_REJECTION ->
           List.of(
               new Case(
@@ -368,7 +382,7 @@ final class ExcusesTest {
     GroupAudit groups = groupThatSkips(history, -1);
     for (long offset : List.of(10L, 11L)) {
       groups.onAcknowledged(
-          groups.onCommit(position(history), Span.open(history.ledger.nanos(), offset)),
+          groups.onCommit(position(history), 0, Span.open(history.ledger.nanos(), offset)),
           offset + 1);
       history.pass(1);
     }

@@ -3,6 +3,7 @@ package io.millrace.scenarios.oracle;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,10 +35,12 @@ public final class GroupAudit {
   /// An attempt to commit an offset.
   public static final class Commit {
     private final Position position;
+    private final long offset;
     private Span span;
     private long acknowledgedNanos = Entry.NEVER;
 
-    private Commit(Position position, Span span) {
+    private Commit(Position position, long offset, Span span) {
+      this.offset = offset;
       this.position = position;
       this.span = span;
     }
@@ -51,8 +54,8 @@ public final class GroupAudit {
     processed.computeIfAbsent(group, _ -> new HashMap<>()).putIfAbsent(id, ledger.nanos());
   }
 
-  public Commit onCommit(Position position, Span span) {
-    commits.add(new Commit(position, span));
+  public Commit onCommit(Position position, long offset, Span span) {
+    commits.add(new Commit(position, offset, span));
     return commits.getLast();
   }
 
@@ -76,11 +79,11 @@ public final class GroupAudit {
         .filter(
             each -> ledger.topic(each.topicId).mayBeUndeleted || !notes.equals(RestoreNotes.NONE))
         .filter(each -> ledger.topic(each.topicId).bornNanos >= recent.nanos())
-        .forEach(each -> commits.add(new Commit(each, recent)));
+        .forEach(each -> commits.add(new Commit(each, -1, recent)));
     commits.stream()
         .filter(each -> each.span.nanos() >= recent.nanos())
         .forEach(each -> each.span = each.span.until(next.from()));
-    // A member that was removed may commit older offsets, so only the audited ones are certain.
+    checkRecentCommits(offsets);
     before.forEach(
         (position, offset) -> checkKept(position, offset, offsets.getOrDefault(position, -1L)));
     audited.put(ledger.nanos(), offsets);
@@ -100,6 +103,36 @@ public final class GroupAudit {
                         "a restart has changed %s from %s to %s"
                             .formatted(each, before.get(each), after.get(each))));
     check(after, next);
+  }
+
+  /// The last acknowledged commit counts, or one that may have overtaken it.
+  private void checkRecentCommits(Map<Position, Long> offsets) {
+    List<Commit> sent =
+        commits.stream()
+            .filter(each -> each.span.nanos() >= recent.nanos() && each.offset >= 0)
+            .toList();
+    Map<Position, Commit> last = new LinkedHashMap<>();
+    sent.stream()
+        .filter(each -> each.acknowledgedNanos != Entry.NEVER && !each.position.topicId.isZero())
+        .forEach(each -> last.put(each.position, each));
+    last.forEach(
+        (position, commit) -> {
+          long floor =
+              sent.stream()
+                  .filter(
+                      each ->
+                          each.position.equals(position)
+                              && each.acknowledgedNanos >= commit.span.nanos())
+                  .mapToLong(each -> each.offset)
+                  .min()
+                  .orElseThrow();
+          // A commit names its topic, so it may have been for one that was deleted in this period.
+          TopicLedger topic = ledger.topic(position.topicId);
+          if (topic.bornNanos < recent.nanos()
+              || (!topic.mayBeUndeleted && namesakes(topic).findAny().isEmpty())) {
+            checkKept(position, floor, offsets.getOrDefault(position, -1L));
+          }
+        });
   }
 
   private void checkProcessed(Position position, long offset) {

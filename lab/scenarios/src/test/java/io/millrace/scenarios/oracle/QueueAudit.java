@@ -1,13 +1,17 @@
 package io.millrace.scenarios.oracle;
 
+import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -33,6 +37,17 @@ public final class QueueAudit {
   private final Set<Entry> skipped = new HashSet<>();
 
   private final Map<Entry, Rejection> rejections = new LinkedHashMap<>();
+
+  private final Set<Entry> delivered = new LinkedHashSet<>();
+
+  /// Where the state topic has each acknowledged acceptance.
+  private final Map<Job, Span> accepted = new HashMap<>();
+
+  /// The jobs that were delivered after their acceptance.
+  private final Map<Entry, Span> repeated = new LinkedHashMap<>();
+
+  /// A producer's retry after a loss is another job.
+  private record Job(int id, long offset) {}
 
   /// The topic in which the group has a start offset for every partition, and since when.
   private Uuid startedIn = Uuid.ZERO;
@@ -81,6 +96,58 @@ public final class QueueAudit {
     }
   }
 
+  /// Checks a job or its dead letter against what was sent.
+  public void checkContent(StoredRecord<String, String> record) {
+    Entry job = ledger.entry(Entry.idOf(record));
+    Checks.require(
+        job.key.equals(record.key()) && Objects.equals(job.value(), record.value()),
+        () -> "%s is not what was sent as %s".formatted(record, job));
+  }
+
+  public void onDelivered(StoredRecord<String, String> record) {
+    checkContent(record);
+    Entry job = ledger.entry(Entry.idOf(record));
+    delivered.add(job);
+    Span state = accepted.remove(new Job(job.id, record.offset()));
+    // Like a restore, an undelete brings back only the start offsets.
+    if (state != null && job.topic != null && job.topic.bornNanos <= state.nanos()) {
+      repeated.put(job, state);
+    }
+  }
+
+  /// Notes that the cluster has acknowledged an acceptance, which is stored within `state`.
+  public void onAccepted(StoredRecord<String, String> record, Span state) {
+    accepted.put(new Job(Entry.idOf(record), record.offset()), state);
+  }
+
+  /// Runs at an audit, because a loss may be reported after the delivery that it explains.
+  private void checkDeliveries() {
+    for (Entry job : delivered) {
+      if (job.isAborted && job.topic != null) {
+        ledger
+            .excuses()
+            .require(
+                NAME,
+                job.id,
+                job.topic.lostMarker(job),
+                () -> job + " was aborted, but was delivered");
+      }
+    }
+    repeated.forEach(
+        (job, state) ->
+            ledger
+                .excuses()
+                .require(
+                    NAME,
+                    job.id,
+                    ledger.mayBeLost(STATE, state)
+                        ? Optional.of(Excuse.LOST_ACCEPTANCE)
+                        : Optional.empty(),
+                    () -> job + " was accepted, but was delivered again"));
+    delivered.clear();
+    repeated.clear();
+  }
+
   /// Notes that a member is about to accept or reject a job.
   public void onFinishing(Entry job) {
     finished.add(job);
@@ -97,6 +164,9 @@ public final class QueueAudit {
 
   /// A restore has only the start offsets of a share group, and rejected records come again.
   public void onRewind() {
+    accepted.clear();
+    delivered.clear();
+    repeated.clear();
     rejections.clear();
     skipped.clear();
     startedIn = Uuid.ZERO;
@@ -106,6 +176,7 @@ public final class QueueAudit {
   ///
   /// @param counts the skipped offsets of each partition in the group's status
   public List<Entry> settleJobs(TopicAudit jobs, Map<Integer, Long> counts) {
+    checkDeliveries();
     List<Entry> waiting =
         jobs.topic.entries.stream()
             .filter(

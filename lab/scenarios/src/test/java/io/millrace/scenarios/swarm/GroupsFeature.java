@@ -79,8 +79,12 @@ final class GroupsFeature implements Feature {
       List<GroupAudit.Commit> commits =
           request.topics().stream()
               .flatMap(topic -> topic.partitions().stream())
-              .map(each -> new Position(request.groupId(), topicId, each.partitionIndex()))
-              .map(position -> audit.onCommit(position, nextOffsets()))
+              .map(
+                  each ->
+                      audit.onCommit(
+                          new Position(request.groupId(), topicId, each.partitionIndex()),
+                          each.committedOffset(),
+                          nextOffsets()))
               .toList();
       exchange.onAnswer(
           OffsetCommitResponse.class,

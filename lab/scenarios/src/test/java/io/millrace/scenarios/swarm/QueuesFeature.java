@@ -18,6 +18,7 @@ import io.millrace.scenarios.oracle.Rewind;
 import io.millrace.scenarios.oracle.Span;
 import io.millrace.scenarios.oracle.TopicAudit;
 import io.millrace.simulator.SimulatedHost;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,11 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// A share group, which [QueueAudit] judges. The topic for its dead letters may come late. A
 /// restart uses up no delivery.
@@ -155,9 +158,12 @@ final class QueuesFeature implements Feature {
     SessionlessQueue queue = new SessionlessQueue(Machinery.of(client), GROUP);
     Map<SessionlessQueue.Lock, AcknowledgeType> outcomes = new LinkedHashMap<>();
     Map<SessionlessQueue.Lock, Entry> rejections = new LinkedHashMap<>();
+    Map<SessionlessQueue.Lock, StoredRecord<String, String>> accepted = new LinkedHashMap<>();
     for (SessionlessQueue.Received each :
         queue.receive(TOPIC, mayFail ? 10 : 500, Duration.ofMillis(200))) {
       Entry entry = world.ledger().entry(Entry.idOf(each.record()));
+      StoredRecord<String, String> record = textOf(each.record());
+      audit.onDelivered(record);
       AcknowledgeType type =
           !mayFail || dice.percent(75)
               ? AcknowledgeType.ACCEPT
@@ -168,12 +174,33 @@ final class QueuesFeature implements Feature {
       }
       if (type == AcknowledgeType.REJECT) {
         rejections.put(each.lock(), entry);
+      } else if (type == AcknowledgeType.ACCEPT) {
+        accepted.put(each.lock(), record);
       }
     }
     Span state = world.site().nextOffsets(QueueAudit.STATE);
     Span letter = world.site().nextOffsets(LETTERS);
-    rejections.keySet().removeAll(queue.acknowledge(outcomes).keySet());
+    Set<SessionlessQueue.Lock> refused = queue.acknowledge(outcomes).keySet();
+    accepted.keySet().removeAll(refused);
+    accepted.values().forEach(job -> audit.onAccepted(job, state));
+    rejections.keySet().removeAll(refused);
     rejections.values().forEach(job -> audit.onRejected(job, state, letter));
+  }
+
+  private static StoredRecord<String, String> textOf(StoredRecord<byte[], byte[]> raw) {
+    return new StoredRecord<>(
+        raw.topic(),
+        raw.partition(),
+        raw.offset(),
+        0,
+        0,
+        textOf(raw.key()),
+        textOf(raw.value()),
+        raw.headers());
+  }
+
+  private static @Nullable String textOf(byte @Nullable [] bytes) {
+    return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
   }
 
   @Override
@@ -241,7 +268,10 @@ final class QueuesFeature implements Feature {
         });
   }
 
-  private static QueueAudit.Letter letterOf(StoredRecord<String, String> record) {
+  private QueueAudit.Letter letterOf(StoredRecord<String, String> record) {
+    if (record.value() != null) {
+      audit.checkContent(record);
+    }
     return new QueueAudit.Letter(
         record.offset(),
         Integer.parseInt(Objects.requireNonNull(record.header("__dlq.errors.partition"))),
