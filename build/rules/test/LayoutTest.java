@@ -58,6 +58,10 @@ final class LayoutTest {
         "cli/src/test/java/d/OneTest.java",
         "class OneTest {\n  static class In {\n    @Test");
     write(root, "cli/src/test/java/d/TwoTest.java", "class TwoTest {}\nclass OtherTest {\n  @Test");
+    write(
+        root,
+        "cli/src/test/java/d/BaseTest.java",
+        "@Tag(LONG)\nabstract class BaseTest {\n  @Test");
     for (int i = 0; i < MAX_TYPES_IN_A_PACKAGE; i++) {
       write(root, "server/broker/src/test/java/b/T" + i + ".java", "");
     }
@@ -70,6 +74,8 @@ final class LayoutTest {
             each -> assertThat(each).startsWith("SomeTests has a test that never runs"),
             each -> assertThat(each).startsWith("OneTest has a test that never runs"),
             each -> assertThat(each).startsWith("TwoTest has a test that never runs"),
+            each -> assertThat(each).startsWith("BaseTest has a test"),
+            each -> assertThat(each).startsWith("BaseTest has a tag"),
             each -> assertThat(each).startsWith("Contract has the tag long"),
             each ->
                 assertThat(each).startsWith("The test package b in server/broker has 41 types"));
@@ -88,7 +94,7 @@ final class LayoutTest {
       if (source.isTest) {
         sizes.merge(source.packageName + " in " + source.module, 1, Integer::sum);
         checkTags(source, violations);
-        checkTestClasses(source, violations);
+        checkTestClasses(source, sources, violations);
       } else if (!USERS_OF_FEATURES.contains(source.module)) {
         checkImports(source, features, violations);
       }
@@ -119,6 +125,9 @@ final class LayoutTest {
 
   /// `build/test` finds the tests of a part by the text of their tag, in classes named `*Test`.
   private static void checkTags(Source source, List<String> violations) {
+    if (source.text.lines().anyMatch(line -> line.matches(" *@Tag\\([^\"].*"))) {
+      violations.add(source.name + " has a tag that no part finds. Write it as a string literal.");
+    }
     for (Matcher tag = TAG.matcher(source.text); tag.find(); ) {
       if (!TAGS.contains(tag.group(1))) {
         violations.add(
@@ -133,7 +142,7 @@ final class LayoutTest {
   }
 
   /// Finds tests in classes that nothing runs. The formatter's indentation shows a method's class.
-  private static void checkTestClasses(Source source, List<String> violations) {
+  private static void checkTestClasses(Source source, List<Source> all, List<String> violations) {
     Map<Integer, Boolean> runsByIndent = new TreeMap<>();
     for (String line : source.text.lines().toList()) {
       int indent = line.length() - line.stripLeading().length();
@@ -143,7 +152,11 @@ final class LayoutTest {
             indent == 0
                 ? type.group(3).equals(source.name) && source.name.matches(".*(Test|IT)")
                 : !line.contains("static ");
-        runsByIndent.put(indent, isFound || line.contains("abstract "));
+        runsByIndent.put(
+            indent,
+            line.contains("abstract ")
+                ? all.stream().anyMatch(each -> each.text.contains("extends " + type.group(3)))
+                : isFound);
       } else if (TEST_METHOD.matcher(line).matches()
           && !runsByIndent.getOrDefault(indent - 2, true)) {
         violations.add(
