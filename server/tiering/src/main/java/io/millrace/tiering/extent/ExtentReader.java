@@ -5,6 +5,7 @@ import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.tiering.bucket.Buckets;
 import io.millrace.tiering.bucket.Damage;
 import io.millrace.tiering.bucket.Keys;
+import io.millrace.tiering.bucket.ObjectWriter;
 import io.millrace.tiering.bucket.StoreFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -109,18 +110,21 @@ public final class ExtentReader {
   }
 
   public ExtentIndex index(Extent extent) throws IOException, InterruptedException {
+    return ExtentIndex.decode(encodedIndex(extent));
+  }
+
+  private ByteBuffer encodedIndex(Extent extent) throws IOException, InterruptedException {
     long position = extent.position() + extent.bytes();
-    return ExtentIndex.decode(
-        checked(
-            extent,
-            extent.bytes(),
-            Long.MAX_VALUE,
-            () ->
-                verified(
-                    buckets.read(extent.stored(), position, extent.indexBytes()),
-                    extent.indexCrc(),
-                    extent,
-                    position)));
+    return checked(
+        extent,
+        extent.bytes(),
+        Long.MAX_VALUE,
+        () ->
+            verified(
+                buckets.read(extent.stored(), position, extent.indexBytes()),
+                extent.indexCrc(),
+                extent,
+                position));
   }
 
   /// Downloads consecutive blocks. They share one buffer.
@@ -152,7 +156,18 @@ public final class ExtentReader {
 
   /// Visits all blocks of an extent.
   public void readAll(Extent extent, Visitor visitor) throws IOException, InterruptedException {
-    List<ExtentIndex.Block> all = index(extent).blocks();
+    readBlocks(extent, index(extent).blocks(), visitor);
+  }
+
+  /// Appends an extent to an object as it is stored: its blocks, and then its index.
+  public void copy(Extent extent, ObjectWriter target) throws IOException, InterruptedException {
+    ByteBuffer index = encodedIndex(extent);
+    readBlocks(extent, ExtentIndex.decode(index.slice()).blocks(), target::write);
+    target.write(index);
+  }
+
+  private void readBlocks(Extent extent, List<ExtentIndex.Block> all, Visitor visitor)
+      throws IOException, InterruptedException {
     for (int i = 0; i < all.size(); i += BLOCKS_PER_REQUEST) {
       for (ByteBuffer block :
           blocks(extent, all.subList(i, Math.min(all.size(), i + BLOCKS_PER_REQUEST)))) {

@@ -11,6 +11,7 @@ import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.segment.LogSlice;
+import io.millrace.tiering.bucket.Keys;
 import io.millrace.tiering.bucket.ObjectWriter;
 import io.millrace.tiering.bucket.Pace;
 import io.millrace.tiering.bucket.Parts;
@@ -134,24 +135,39 @@ final class UploadBatch implements AutoCloseable {
     }
   }
 
-  /// Copies an extent as it is, with its checksums.
+  /// Copies an extent as it is. The original is deleted afterwards, so the download is verified.
   void addCopy(PartitionArchiveRecord.Builder change, Extent extent)
       throws IOException, InterruptedException {
     boolean isAlone = extent.bytes() >= ALONE_BYTES;
     ObjectWriter object = isAlone ? newObject() : sharedObject();
     Extent copy = extent.toBuilder().position(object.position()).build();
-    long size = (long) extent.bytes() + extent.indexBytes();
+    if (extent.isSkipped()) {
+      copyRemains(extent, object);
+    } else {
+      context.downloads().reader().copy(extent, object);
+    }
+    done.add(new Done(change, copy, null, object));
+    bytes += (long) extent.bytes() + extent.indexBytes();
+    if (isAlone) {
+      finished.put(object, object.finish());
+    }
+  }
+
+  /// The checksums of a skipped extent fail anyway, so two downloads have to agree.
+  private void copyRemains(Extent extent, ObjectWriter object)
+      throws IOException, InterruptedException {
     StoredObject source = extent.stored();
-    for (long at = extent.position(), end = at + size, next; at < end; at = next) {
+    long end = extent.position() + extent.bytes() + extent.indexBytes();
+    for (long at = extent.position(), next; at < end; at = next) {
       next =
           Math.min(
               end, Math.min(at + ALONE_BYTES, at + source.partBytes() - at % source.partBytes()));
-      object.write(read(extent, at, (int) (next - at)));
-    }
-    done.add(new Done(change, copy, null, object));
-    bytes += size;
-    if (isAlone) {
-      finished.put(object, object.finish());
+      ByteBuffer content = read(extent, at, (int) (next - at));
+      if (!content.equals(read(extent, at, content.remaining()))) {
+        throw new IOException(
+            "two downloads of " + Keys.part(source, at / source.partBytes()) + " differ");
+      }
+      object.write(content);
     }
   }
 
@@ -160,10 +176,9 @@ final class UploadBatch implements AutoCloseable {
       throws IOException, InterruptedException {
     try {
       return context.buckets().read(extent.stored(), position, length);
+    } catch (StoreFailure e) {
+      throw e;
     } catch (IOException e) {
-      if (e instanceof StoreFailure || !extent.isSkipped()) {
-        throw e;
-      }
       return ByteBuffer.allocate(length);
     }
   }

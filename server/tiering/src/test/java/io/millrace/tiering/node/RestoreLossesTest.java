@@ -10,6 +10,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RestoreClusterResponse;
 import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
+import io.millrace.simulator.StoreFaults;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -91,6 +92,24 @@ final class RestoreLossesTest {
           .contains("plain-0, offsets 10 to 19", "damaged");
       assertThat(site.read("plain")).isEqualTo(withoutSecond());
       site.await(() -> site.status().problems().isEmpty());
+    }
+  }
+
+  @Test
+  void aCorruptDownloadIsNotCopiedIntoTheNewArchive() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create("plain", 1, 1, Map.of());
+      writeThree(site, "plain");
+      site.replace(1);
+      site.restore(-1);
+      assertThat(site.status().borrowedBytes()).isPositive();
+      site.store.faults().set(StoreFaults.Fault.CORRUPT_RESPONSE, 0.6);
+      site.pass(Duration.ofSeconds(20));
+      site.store.faults().heal();
+      // A copy that has failed is tried again after a pause.
+      site.pass(Duration.ofMinutes(10));
+      site.await(() -> site.status().borrowedBytes() == 0);
+      assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 30));
     }
   }
 
