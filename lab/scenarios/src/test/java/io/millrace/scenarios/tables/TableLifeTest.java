@@ -89,6 +89,30 @@ final class TableLifeTest {
     assertThat(west.status("a")).matches(table -> table.missedOffsets() + table.lostOffsets() == 0);
   }
 
+  @Test
+  void oldDisksContinueATableWhoseHintNamesASweptVersion() {
+    east.create("a", 1, "table.snapshot.max", "1");
+    east.site.write("a", "x");
+    east.awaitRows("a", 1);
+    east.pass(1);
+    String hint =
+        east.files().stream().filter(key -> key.endsWith("hint.text")).findAny().orElseThrow();
+    byte[] old = east.store.read(hint);
+    SimulatedCluster cluster = east.site.cluster;
+    SimulatedCluster.Copy disks = cluster.copy();
+    String metadata = east.record("a").metadata();
+    east.site.write("a", "y");
+    east.site.await(
+        "the version is swept", () -> east.files().stream().noneMatch(metadata::endsWith));
+    cluster.putBack(disks);
+    east.store.write(hint, old);
+    cluster.nodes().forEach(SimulatedCluster.Node::restart);
+    east.site.await("the node serves", cluster::isWhole);
+    east.site.write("a", "z");
+    east.awaitRows("a", 2);
+    assertThat(east.rows("a")).isEqualTo(east.records("a"));
+  }
+
   /// The tickets that a node replays at its start prove nothing about the store as it is now.
   @Test
   void oldDisksThatDropATableLeaveTheFilesOfTheLaterHistory() {

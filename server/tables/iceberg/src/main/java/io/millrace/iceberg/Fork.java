@@ -9,10 +9,12 @@ import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.table.Position;
 import io.millrace.metadata.table.Tables;
 import io.millrace.tables.column.KafkaColumns;
+import io.millrace.tables.state.Warehouse;
 import io.millrace.tables.state.Warehouse.LostFile;
 import io.millrace.tables.work.TableServices;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import org.apache.iceberg.ManifestFile;
@@ -102,11 +104,33 @@ record Fork(TableServices services, TableRecord original) {
     try {
       return Head.read(services.warehouse(), original.metadata());
     } catch (LostFile e) {
-      Head later = Head.read(services.warehouse(), Commits.readHint(services, original));
+      Head later = laterVersion();
       if (later.sequence() < original.sequence()) {
         throw e;
       }
       return later;
+    }
+  }
+
+  /// A delayed write can set the hint back to a swept version. The newest file may not be
+  /// committed, but it continues a version that is.
+  private Head laterVersion() throws IOException, InterruptedException {
+    Warehouse warehouse = services.warehouse();
+    try {
+      return Head.read(warehouse, Commits.readHint(services, original));
+    } catch (LostFile e) {
+      List<String> files = new ArrayList<>();
+      if (warehouse.has(original.location())) {
+        warehouse.list(original.location() + "/metadata", files::add);
+      }
+      return Head.read(
+          warehouse,
+          files.stream()
+              .filter(
+                  file ->
+                      file.endsWith(Head.ENDING) && Warehouse.versionOf(file) >= original.version())
+              .max(Comparator.comparingLong(Warehouse::versionOf))
+              .orElseThrow(() -> e));
     }
   }
 

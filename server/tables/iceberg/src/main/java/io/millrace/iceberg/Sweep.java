@@ -71,7 +71,8 @@ record Sweep(TableServices services, TableRecord table) {
               .damage(problem)
               .build();
       if (services.state().tryWrite(next)) {
-        Commits.writeHint(services, next);
+        // Readers without a catalog need the version that an old hint names.
+        mayDelete &= Commits.writeHint(services, next);
         break;
       }
       now = services.current(table).orElse(null);

@@ -88,8 +88,9 @@ public record Commits(TableServices services, TableRecord began) {
         .build();
   }
 
-  /// Names a committed metadata file for readers without a catalog. It may be an older one.
-  public static void writeHint(TableServices services, TableRecord table)
+  /// Names a committed metadata file for readers without a catalog. It may be an older one. Returns
+  /// false if the store has failed.
+  public static boolean writeHint(TableServices services, TableRecord table)
       throws InterruptedException {
     String name = table.metadata().substring(table.metadata().lastIndexOf('/') + 1);
     try {
@@ -98,8 +99,10 @@ public record Commits(TableServices services, TableRecord began) {
           .put(
               table.location() + HINT,
               name.replace("." + Head.ENDING, "").getBytes(StandardCharsets.UTF_8));
+      return true;
     } catch (IOException e) {
       LOG.info("The version hint of table {} is written later: {}", table.topic(), e.getMessage());
+      return false;
     }
   }
 
