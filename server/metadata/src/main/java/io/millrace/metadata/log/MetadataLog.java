@@ -26,7 +26,8 @@ public interface MetadataLog extends Closeable {
   /// Throws [NotLeaderException] if this node does not lead in that epoch, and [TooLargeException]
   /// if the append is too large for the log. After a [DiskFullException] nothing was written, and
   /// the same append can be retried. After any other `IOException` the log can no longer be
-  /// written, and the records may or may not be in it.
+  /// written, and the records may or may not be in it. They may also be committed after a
+  /// [NotLeaderException], if the leadership ends during the call.
   long append(int epoch, List<MetadataRecord> records) throws IOException, NotLeaderException;
 
   /// The nodes that store the log.

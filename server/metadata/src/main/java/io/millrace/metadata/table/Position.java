@@ -93,9 +93,15 @@ public record Position(List<TableEpoch> epochs, Gaps gaps) {
     next.removeIf(each -> each.epoch() == epoch);
     next.add(TableEpoch.builder().epoch(epoch).endOffset(endOffset).build());
     next.sort(Comparator.comparingInt(TableEpoch::epoch));
-    // A revived epoch may be the lowest, and must not be the one that is forgotten.
-    boolean dropsFirst = next.size() > MAX_EPOCHS && next.getFirst().epoch() != epoch;
-    return new Position(List.copyOf(next.subList(dropsFirst ? 1 : 0, next.size())), gaps);
+    // The first epoch stands for the forgotten ones, so it must not end before them, as it may
+    // after a restore. A revived epoch may be the lowest, and is not forgotten either.
+    int first = 0;
+    long end = 0;
+    for (int i = 0; i < next.size() - MAX_EPOCHS && next.get(i).epoch() != epoch; i++) {
+      end = Math.max(end, next.get(i).endOffset());
+      first = next.get(i + 1).endOffset() >= end ? i + 1 : first;
+    }
+    return new Position(List.copyOf(next.subList(first, next.size())), gaps);
   }
 
   /// The position without the records from `offset` on.

@@ -16,6 +16,20 @@ final class PositionTest {
   }
 
   @Test
+  void anEpochThatEndsAfterItsSuccessorsIsNotForgottenTooEarly() {
+    Position position = Position.START;
+    for (int epoch = 0; epoch < 4; epoch++) {
+      position = position.withBatch(epoch, 10L * epoch, 10L * epoch + 10);
+    }
+    position = position.cutAt(5).withBatch(0, 5, 8);
+    for (int epoch = 8; epoch < 20; epoch++) {
+      position = position.withBatch(epoch, epoch, epoch + 1L);
+      assertThat(lacking(position, 0, 8)).isEmpty();
+    }
+    assertThat(position.epochs()).hasSize(4);
+  }
+
+  @Test
   void aBatchInAGapLeavesTheRestOfItAndTheEnd() {
     assertThat(lacking(WITH_GAP, 2, 9)).containsExactly(2L, 3L, 4L, 5L, 8L);
     assertThat(lacking(WITH_GAP.withBatch(2, 3, 5), 2, 9)).containsExactly(2L, 5L, 8L);
