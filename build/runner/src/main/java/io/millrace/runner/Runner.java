@@ -41,11 +41,29 @@ public final class Runner {
             "no test of the part '%s' is selected. A test with a tag runs in the part of that name, as in 'build/test interop -Dtest=FailoverTest'"
                 .formatted(options.part()));
       }
+      if (hasPassed && needsTests(options) && options.limit().isEmpty()) {
+        requireNamedMethods(options, outcomes);
+      }
       report.printTotals(outcomes, jobs.size(), hasPassed, Duration.between(began, Instant.now()));
       return hasPassed ? 0 : 1;
     } catch (UsageException e) {
       out.println("build/test: " + e.getMessage());
       return 2;
+    }
+  }
+
+  /// A mistyped method must not pass beside the other items of `-Dtest`.
+  private static void requireNamedMethods(Options options, List<Outcome> outcomes) {
+    for (TestPattern pattern : TestPattern.parse(options.properties().getOrDefault("test", "*"))) {
+      if (pattern.text().contains("#")
+          && outcomes.stream()
+              .flatMap(each -> each.events().stream())
+              .map(event -> event.text().split("[#:\\s]", 3))
+              .noneMatch(
+                  words -> words.length > 1 && pattern.methods().matcher(words[1]).matches())) {
+        throw new UsageException(
+            "no test of the part '%s' matches -Dtest=%s".formatted(options.part(), pattern.text()));
+      }
     }
   }
 

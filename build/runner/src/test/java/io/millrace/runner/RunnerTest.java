@@ -123,6 +123,7 @@ final class RunnerTest {
             new Result(
                 2, "build/test: no test class of the part 'default' matches -Dtest=OnTest\n"));
     assertThat(run("default", "-Dtest=One*#other").exitCode).isEqualTo(2);
+    assertThat(run("default", "-Dtest=One*#good,One*#other").exitCode).isEqualTo(2);
     assertThat(run("default", "-pl", "b").exitCode).isEqualTo(2);
     assertThat(run("chaos").exitCode).isEqualTo(2);
     assertThat(run("long", "--limit", "1h").exitCode).isEqualTo(2);
