@@ -93,7 +93,7 @@ public record BatchComparison(
             parts.add(record.headerKey());
             parts.add(checksum(record.headerValue()));
           }
-          if (record.offset() >= from && record.offset() < to) {
+          if (record.offset() >= from && record.offset() < to && !isReplacedCommit(batch)) {
             // An abort marker that a repair has written again lacks its time and epochs.
             records.put(record.offset(), isAbort(batch) ? List.of(batch.producerId()) : parts);
           }
@@ -101,6 +101,11 @@ public record BatchComparison(
       }
     }
     return records;
+  }
+
+  /// The replacement of a lost commit marker may have the offset of any lost record.
+  private static boolean isReplacedCommit(BatchCursor batch) {
+    return EndMarker.isReplacement(batch) && !isAbort(batch);
   }
 
   public static boolean isAbort(BatchCursor batch) {

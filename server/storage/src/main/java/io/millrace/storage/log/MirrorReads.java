@@ -3,15 +3,21 @@ package io.millrace.storage.log;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EndMarker;
+import io.millrace.storage.segment.EndedTransaction;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Reads a log for the mirror of another cluster, which learns how transactions end only from their
 /// markers. Where these do not tell, the batches of aborted transactions are replaced by empty
-/// ones.
+/// ones, and the markers that the store has lost are sent in place of the lost records.
 public final class MirrorReads {
   private MirrorReads() {}
 
@@ -29,34 +35,87 @@ public final class MirrorReads {
                 return Read.ready(slice);
               }
               try (slice) {
-                return log.abortedTransactions(offset, slice.endOffset())
-                    .map(aborted -> without(aborted, slice));
+                ByteBuffer all = ByteBuffer.allocate(slice.sizeInBytes());
+                slice.file().read(all, slice.position());
+                long end = slice.endOffset();
+                return isHole(all.flip())
+                    ? remote.lostMarkers(offset).then(lost -> withMarkers(log, all, lost))
+                    : log.abortedTransactions(offset, end)
+                        .map(aborted -> without(aborted, all, end));
               }
             });
   }
 
-  private static LogSlice without(List<AbortedTransaction> aborted, LogSlice slice)
-      throws IOException {
-    ByteBuffer all = ByteBuffer.allocate(slice.sizeInBytes());
-    slice.file().read(all, slice.position());
+  private static boolean isHole(ByteBuffer batches) {
+    return BatchHeader.sizeInBytes(batches, 0) == batches.limit()
+        && BatchHeader.recordCount(batches, 0) == 0
+        && !BatchHeader.hasProducerId(batches, 0);
+  }
+
+  /// The markers have the outcomes that consumers of this log see.
+  private static Read<LogSlice> withMarkers(
+      PartitionLog log, ByteBuffer hole, List<EndedTransaction> lost) throws IOException {
+    long from = BatchHeader.baseOffset(hole, 0);
+    long last = BatchHeader.lastOffset(hole, 0);
+    int epoch = BatchHeader.leaderEpoch(hole, 0);
+    // In this order, a transaction that is aborted meanwhile does not look committed.
+    Set<Long> open =
+        log.activeProducers().stream()
+            .map(ActiveProducer::transactionStartOffset)
+            .collect(Collectors.toSet());
+    return log.abortedTransactions(from, last + 1)
+        .map(
+            aborted -> {
+              List<ByteBuffer> batches = new ArrayList<>();
+              long next = from;
+              for (EndedTransaction each : lost) {
+                boolean isAborted =
+                    each.isAborted()
+                        || isAborted(
+                            aborted, each.producerId(), each.firstOffset(), each.firstOffset());
+                if (each.markerOffset() >= next
+                    && each.markerOffset() <= last
+                    && (isAborted || !open.contains(each.firstOffset()))) {
+                  batches.add(
+                      new EndMarker(each.producerId(), (short) 0, 0, !isAborted)
+                          .toReplacement(each.markerOffset(), epoch));
+                  next = each.markerOffset() + 1;
+                }
+              }
+              if (next <= last) {
+                batches.add(BatchHeader.empty(next, last, epoch));
+              }
+              ByteBuffer all =
+                  ByteBuffer.allocate(batches.stream().mapToInt(ByteBuffer::remaining).sum());
+              batches.forEach(all::put);
+              return LogSlice.inMemory(all.flip(), last + 1, true);
+            });
+  }
+
+  private static boolean isAborted(
+      List<AbortedTransaction> aborted, long producerId, long first, long last) {
+    return aborted.stream()
+        .anyMatch(
+            each ->
+                each.producerId() == producerId
+                    && each.firstOffset() <= last
+                    && first <= each.lastOffset());
+  }
+
+  private static LogSlice without(List<AbortedTransaction> aborted, ByteBuffer all, long end) {
     ByteBuffer kept = ByteBuffer.allocate(all.capacity());
-    BatchCursor batch = RecordBatches.over(all.flip());
+    BatchCursor batch = RecordBatches.over(all);
     while (batch.next()) {
       boolean isAborted =
           batch.isTransactional()
               && !batch.isControl()
-              && aborted.stream()
-                  .anyMatch(
-                      each ->
-                          each.producerId() == batch.producerId()
-                              && each.firstOffset() <= batch.lastOffset()
-                              && batch.baseOffset() <= each.lastOffset());
+              && isAborted(aborted, batch.producerId(), batch.baseOffset(), batch.lastOffset());
       kept.put(
           isAborted
               ? BatchHeader.empty(
                   batch.baseOffset(), batch.lastOffset(), batch.partitionLeaderEpoch())
               : batch.slice());
     }
-    return LogSlice.inMemory(kept.flip(), slice.endOffset(), true);
+    return LogSlice.inMemory(kept.flip(), end, true);
   }
 }

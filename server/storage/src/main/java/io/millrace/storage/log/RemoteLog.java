@@ -3,6 +3,7 @@ package io.millrace.storage.log;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EndedTransaction;
 import io.millrace.storage.segment.LogSlice;
 import io.millrace.storage.segment.TimestampAndOffset;
 import java.io.IOException;
@@ -38,6 +39,10 @@ public interface RemoteLog {
   /// Whether transactions in this range may count as aborted without an abort marker, because of a
   /// restore or of lost records.
   boolean hasUnmarkedAborts(long from, long bound);
+
+  /// The transactions whose markers the store has lost in the extent that has this offset. Each
+  /// names a lost offset for its marker. One of them may in fact have ended later.
+  Read<List<EndedTransaction>> lostMarkers(long offset) throws IOException;
 
   /// The first record below `bound` whose timestamp is at or after `timestamp`.
   Read<Optional<TimestampAndOffset>> offsetForTimestamp(long timestamp, long bound)

@@ -14,7 +14,6 @@ import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.SegmentSwap;
 import io.millrace.storage.segment.AbortedTransaction;
-import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentSalvage;
@@ -146,20 +145,27 @@ final class SegmentRepair {
       int size = damaged.sizeInBytes();
       SegmentSalvage readable =
           SegmentSalvage.of(scanner(patchy, damaged, size), size, damaged.baseOffset());
+      LostMarkers markers =
+          new LostMarkers(
+              log,
+              aborted,
+              () ->
+                  new LostCommits(log, damaged)
+                      .find(scanner(patchy, damaged, size), readable.parts()));
       List<OffsetRange> missing = new ArrayList<>(readable.missing());
       if (readable.isEndMissing()) {
         missing.add(new OffsetRange(readable.endOffset(), endOffset));
       }
       for (SegmentSalvage.Part part : readable.parts()) {
         while (!missing.isEmpty() && missing.getFirst().to() <= part.firstOffset()) {
-          if (!copyMissing(target, missing.removeFirst())) {
+          if (!copyMissing(target, missing.removeFirst(), markers)) {
             return false;
           }
         }
         keep(target, patchy, part);
       }
       for (OffsetRange range : missing) {
-        if (!copyMissing(target, range)) {
+        if (!copyMissing(target, range, markers)) {
           return false;
         }
       }
@@ -217,7 +223,7 @@ final class SegmentRepair {
   }
 
   /// Copies missing batches from other replicas. Returns false if these are not available now.
-  private boolean copyMissing(CompactedSegment target, OffsetRange missing)
+  private boolean copyMissing(CompactedSegment target, OffsetRange missing, LostMarkers markers)
       throws IOException, InterruptedException {
     long next = missing.from();
     while (next < missing.to()) {
@@ -231,7 +237,7 @@ final class SegmentRepair {
         case OtherReplicas.Answer.None _ -> next = missing.to();
         case OtherReplicas.Answer.Nobody _ -> {
           lost.add(rest);
-          rewriteAbortMarkers(target, rest);
+          markers.write(target, rest);
           next = missing.to();
         }
         case OtherReplicas.Answer.Unknown _ -> {
@@ -240,36 +246,6 @@ final class SegmentRepair {
       }
     }
     return true;
-  }
-
-  /// A consumer skips the records of an aborted producer until it reads the marker. Without that
-  /// marker, it would skip the producer's later commits too.
-  private void rewriteAbortMarkers(CompactedSegment target, OffsetRange range) throws IOException {
-    for (AbortedTransaction each : aborted) {
-      long offset = each.lastOffset();
-      if (offset >= Math.max(range.from(), target.nextOffset()) && offset < range.to()) {
-        // The index lacks the epochs and the time. The present epochs fence no less than the old
-        // ones.
-        EndMarker marker =
-            log.activeProducers().stream()
-                .filter(producer -> producer.producerId() == each.producerId())
-                .map(
-                    producer ->
-                        new EndMarker(
-                            producer.producerId(),
-                            producer.epoch(),
-                            producer.coordinatorEpoch(),
-                            false))
-                .findAny()
-                .orElseGet(() -> new EndMarker(each.producerId(), (short) 0, 0, false));
-        for (BatchCursor batch = RecordBatches.over(marker.toBatch(RecordBatches.NO_TIMESTAMP));
-            batch.next(); ) {
-          batch.setBaseOffset(offset);
-          batch.setPartitionLeaderEpoch(log.epochAt(offset));
-          target.replace(batch.slice());
-        }
-      }
-    }
   }
 
   /// Copies batches that are missing. Returns the offset after them.

@@ -46,6 +46,21 @@ public record EndMarker(
     }
   }
 
+  /// The batch that replaces a lost marker. It has no timestamp, which tells it from an original.
+  public ByteBuffer toReplacement(long offset, int leaderEpoch) {
+    ByteBuffer bytes = toBatch(RecordBatches.NO_TIMESTAMP);
+    for (BatchCursor batch = RecordBatches.over(bytes); batch.next(); ) {
+      batch.setBaseOffset(offset);
+      batch.setPartitionLeaderEpoch(leaderEpoch);
+    }
+    return bytes;
+  }
+
+  /// Whether a batch comes from [#toReplacement]. Another record may have had its offset.
+  public static boolean isReplacement(BatchCursor batch) {
+    return batch.isControl() && batch.maxTimestamp() == RecordBatches.NO_TIMESTAMP;
+  }
+
   /// The batch that consists of the marker, at offset 0.
   public ByteBuffer toBatch(long nowMs) {
     return new RecordBatchBuilder()

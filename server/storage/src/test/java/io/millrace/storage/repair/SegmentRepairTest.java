@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Disk;
 import io.millrace.host.Host;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.RecordBatches;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import io.millrace.storage.ConfigBuilder;
@@ -28,8 +30,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Damage to the segments of a log in use.
 final class SegmentRepairTest {
@@ -249,6 +255,62 @@ final class SegmentRepairTest {
     assertThat(log.localAbortedTransactions(0, log.logEndOffset()))
         .extracting(AbortedTransaction::lastOffset)
         .containsExactly(offset);
+  }
+
+  /// Whichever batches are lost, the markers that remain give each record its true outcome.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theMarkersOfARepairedLogTellTheOutcomes(int seed) throws Exception {
+    SplittableRandom random = new SplittableRandom(seed);
+    int[] sequences = new int[3];
+    for (int i = 0; i < 40; i++) {
+      int producer = random.nextInt(sequences.length);
+      if (random.nextBoolean()) {
+        Fixture.appendInTransaction(log, producer, 2, sequences[producer]++, 1);
+      } else {
+        Fixture.end(log, producer, 2, random.nextBoolean());
+      }
+    }
+    Map<Long, String> before = outcomes();
+    long offset = random.nextLong(BATCHES, log.logEndOffset());
+    long base = log.view().segments().get(log.view().segments().indexOf(offset)).baseOffset();
+    reopen();
+    try (Disk.File file =
+        host.disk()
+            .open(Fixture.logFile(temporary.resolve("data"), base), Disk.OpenMode.EXISTING)) {
+      ByteBuffer content = ByteBuffer.allocate((int) file.size());
+      file.read(content, 0);
+      for (BatchCursor batch = RecordBatches.over(content.flip()); batch.next(); ) {
+        if (batch.baseOffset() == offset || random.nextInt(3) == 0) {
+          file.write(ByteBuffer.wrap(new byte[] {99}), batch.position() + 30);
+          before.remove(batch.baseOffset());
+        }
+      }
+    }
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(offset)).isTrue();
+    assertThat(outcomes()).isEqualTo(before);
+  }
+
+  static IntStream seeds() {
+    return IntStream.range(0, 40);
+  }
+
+  /// The outcome of each transactional batch by offset, as a mirror would learn it.
+  private Map<Long, String> outcomes() throws IOException {
+    Map<Long, String> outcomes = new TreeMap<>();
+    for (Fixture.Stored each : Fixture.readAll(log, 0, 1 << 20)) {
+      BatchCursor batch = RecordBatches.over(each.bytes());
+      assertThat(batch.next()).isTrue();
+      String open = "open for " + batch.producerId();
+      EndMarker marker =
+          batch.isControl() ? EndMarker.read(batch.buffer(), batch.position()) : null;
+      if (marker != null) {
+        outcomes.replaceAll((_, old) -> old.equals(open) ? "commit: " + marker.isCommit() : old);
+      } else if (batch.isTransactional()) {
+        outcomes.put(batch.baseOffset(), open);
+      }
+    }
+    return outcomes;
   }
 
   /// The other replica may still have old values, which would reappear when their tombstones are

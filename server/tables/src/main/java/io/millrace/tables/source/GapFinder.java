@@ -4,6 +4,7 @@ import io.millrace.metadata.table.Position;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.segment.EndMarker;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +40,14 @@ public final class GapFinder {
   public Position pass(BatchCursor batch, Position position) throws IOException {
     Position next = withGaps(position, batch, expected, batch.baseOffset());
     skip(batch);
-    // An empty batch covers the offsets of a log's lost end.
-    return batch.recordCount() == 0
+    return isPlaceholder(batch)
         ? withGaps(next, batch, batch.baseOffset(), batch.nextOffset())
         : next;
+  }
+
+  /// Whether a batch may cover lost offsets, as the empty one at a log's lost end does.
+  public static boolean isPlaceholder(BatchCursor batch) {
+    return batch.recordCount() == 0 || EndMarker.isReplacement(batch);
   }
 
   private Position withGaps(Position position, BatchCursor batch, long from, long to)

@@ -187,7 +187,8 @@ final class Round implements Rows.Table {
       var batches = new CommittedBatches(partition, clock, from, search.gap().endOffset());
       Pace.Slices slices = services.pace().begin();
       while (batches.next()) {
-        if (batches.batch().recordCount() > 0 && isNew(batches.batch(), advance.of(index))) {
+        if (!GapFinder.isPlaceholder(batches.batch())
+            && isNew(batches.batch(), advance.of(index))) {
           take(index, batches, from, advance.of(index), sink, slices);
           if (isOver(sink)) {
             return false;
@@ -201,7 +202,7 @@ final class Round implements Rows.Table {
 
   private static boolean isNew(BatchCursor batch, Position position) {
     int epoch = batch.partitionLeaderEpoch();
-    return batch.recordCount() == 0
+    return GapFinder.isPlaceholder(batch)
         ? !position.hasPassed(epoch, batch.lastOffset())
         : !position.contains(epoch, batch.lastOffset());
   }
@@ -228,7 +229,7 @@ final class Round implements Rows.Table {
     int epoch = batch.partitionLeaderEpoch();
     advance.move(
         partition,
-        batch.recordCount() == 0
+        GapFinder.isPlaceholder(batch)
             ? position.after(epoch, batch.nextOffset())
             : position.withBatch(epoch, batch.baseOffset(), batch.nextOffset()));
   }

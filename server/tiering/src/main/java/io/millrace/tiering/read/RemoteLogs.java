@@ -16,6 +16,7 @@ import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
 import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EndedTransaction;
 import io.millrace.storage.segment.LogSlice;
 import io.millrace.storage.segment.TimestampAndOffset;
 import io.millrace.tiering.Catalog;
@@ -114,6 +115,11 @@ public record RemoteLogs(
       return log.archive().restored().undone().stream()
               .anyMatch(each -> each.firstOffset() < bound && each.lastOffset() >= from)
           || log.archive().extents().stream().anyMatch(Extent::isSkipped);
+    }
+
+    @Override
+    public Read<List<EndedTransaction>> lostMarkers(long offset) throws IOException {
+      return log.lostMarkers(offset);
     }
 
     @Override

@@ -1,0 +1,166 @@
+package io.millrace.storage.repair;
+
+import io.millrace.host.Disk;
+import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.producer.ProducerSnapshot;
+import io.millrace.storage.producer.ProducerStates;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EndMarker;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentSalvage;
+import io.millrace.storage.segment.SegmentScanner;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Finds the committed transactions whose markers a damaged segment has lost. A mirror, or a
+/// replica that reads the log again, would keep them open, or end them with the producer's next
+/// abort.
+///
+/// A transaction is committed if the log knows it as neither open nor aborted.
+final class LostCommits {
+  /// A marker that belongs at any free offset between `after` and `before`.
+  record Commit(EndMarker marker, long after, long before) {}
+
+  private final PartitionLog log;
+  private final Segment damaged;
+  private final long logEnd;
+  private final Map<Long, Long> openFrom = new HashMap<>();
+
+  /// The marker offsets of the aborted transactions, by producer and first offset.
+  private final Map<Long, NavigableMap<Long, Long>> aborted = new HashMap<>();
+
+  /// The committed transactions whose markers the scan has not reached, by producer.
+  private final Map<Long, Commit> awaited = new TreeMap<>();
+
+  private final List<Commit> lost = new ArrayList<>();
+
+  LostCommits(PartitionLog log, Segment damaged) throws IOException {
+    this.log = log;
+    this.damaged = damaged;
+    // In this order, a transaction that is aborted meanwhile does not look committed.
+    logEnd = log.logEndOffset();
+    for (ActiveProducer each : log.activeProducers()) {
+      if (each.transactionStartOffset() >= 0) {
+        openFrom.put(each.producerId(), each.transactionStartOffset());
+      }
+    }
+    for (AbortedTransaction each : log.localAbortedTransactions(damaged.baseOffset(), logEnd)) {
+      aborted
+          .computeIfAbsent(each.producerId(), _ -> new TreeMap<>())
+          .merge(each.firstOffset(), each.lastOffset(), Math::max);
+    }
+  }
+
+  /// @param scanner reads the damaged segment
+  List<Commit> find(SegmentScanner scanner, List<SegmentSalvage.Part> readable) throws IOException {
+    awaitEarlierTransactions();
+    for (SegmentSalvage.Part part : readable) {
+      var _ =
+          scanner.scan(
+              part.from(),
+              part.to(),
+              part.firstOffset(),
+              false,
+              (window, at, _, _) -> {
+                visit(window, at).ifPresent(this::await);
+                return true;
+              });
+    }
+    for (Segment later : log.view().segments().toList()) {
+      if (later.baseOffset() > damaged.baseOffset() && !awaited.isEmpty()) {
+        scanForAwaited(later);
+      }
+    }
+    lost.addAll(awaited.values());
+    return lost;
+  }
+
+  private void awaitEarlierTransactions() throws IOException {
+    ProducerStates states = new ProducerStates(Integer.MAX_VALUE);
+    Optional<ByteBuffer> snapshot = log.reshaping().producersAt(damaged.baseOffset());
+    if (snapshot.isPresent()) {
+      var _ = ProducerSnapshot.read(snapshot.get(), states, 0);
+    }
+    for (ActiveProducer each : states.active()) {
+      if (each.transactionStartOffset() >= 0) {
+        commitAfter(each.producerId(), each.epoch(), damaged.baseOffset() - 1)
+            .ifPresent(this::await);
+      }
+    }
+  }
+
+  private void scanForAwaited(Segment segment) throws IOException {
+    int size = segment.sizeInBytes();
+    Disk.File file = segment.file().acquire();
+    try {
+      var _ =
+          new SegmentScanner(file, size)
+              .scan(
+                  0,
+                  size,
+                  segment.baseOffset(),
+                  false,
+                  (window, at, _, _) -> {
+                    var _ = visit(window, at);
+                    return !awaited.isEmpty();
+                  });
+    } finally {
+      segment.file().release();
+    }
+  }
+
+  private void await(Commit commit) {
+    awaited.put(commit.marker.producerId(), commit);
+  }
+
+  /// Ends the wait for a batch's producer. Returns the marker that has to follow the batch.
+  private Optional<Commit> visit(ByteBuffer window, int at) {
+    if (!BatchHeader.isTransactional(window, at) || BatchHeader.recordCount(window, at) == 0) {
+      return Optional.empty();
+    }
+    long producerId = BatchHeader.producerId(window, at);
+    boolean isControl = BatchHeader.isControl(window, at);
+    EndMarker marker = isControl ? EndMarker.read(window, at) : null;
+    Optional<Commit> next =
+        isControl
+            ? Optional.empty()
+            : commitAfter(
+                producerId,
+                BatchHeader.producerEpoch(window, at),
+                BatchHeader.lastOffset(window, at));
+    Commit earlier = awaited.remove(producerId);
+    long offset = BatchHeader.baseOffset(window, at);
+    // The marker of a later commit serves both transactions, unless an abort is between them.
+    boolean isCommitted = next.isPresent() || (marker != null && marker.isCommit());
+    if (earlier != null && (!isCommitted || lastAbortEnd(producerId, offset) > earlier.after)) {
+      lost.add(new Commit(earlier.marker, earlier.after, offset));
+    }
+    return next;
+  }
+
+  /// The marker of the producer's last aborted transaction that has begun by `offset`, or -1.
+  private long lastAbortEnd(long producerId, long offset) {
+    Map.Entry<Long, Long> last =
+        aborted.getOrDefault(producerId, Collections.emptyNavigableMap()).floorEntry(offset);
+    return last == null ? -1 : last.getValue();
+  }
+
+  /// Empty unless the producer's transaction at this offset is committed.
+  private Optional<Commit> commitAfter(long producerId, short epoch, long offset) {
+    return lastAbortEnd(producerId, offset) >= offset
+            || offset >= Math.min(logEnd, openFrom.getOrDefault(producerId, logEnd))
+        ? Optional.empty()
+        : Optional.of(
+            new Commit(new EndMarker(producerId, epoch, 0, true), offset, Long.MAX_VALUE));
+  }
+}

@@ -1,0 +1,102 @@
+package io.millrace.storage.repair;
+
+import io.millrace.storage.compaction.CompactedSegment;
+import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EndMarker;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes the markers again that were among the lost offsets of a segment. Without its marker, a
+/// transaction would share the outcome of the producer's next one.
+final class LostMarkers {
+  private static final Logger LOG = LoggerFactory.getLogger(LostMarkers.class);
+
+  private final PartitionLog log;
+  private final List<AbortedTransaction> aborted;
+  private final Search search;
+
+  /// The commit markers that have no offset yet. Null until offsets are lost.
+  private @Nullable List<LostCommits.Commit> commits;
+
+  interface Search {
+    List<LostCommits.Commit> run() throws IOException;
+  }
+
+  /// @param aborted the entries of the segment's transaction index
+  LostMarkers(PartitionLog log, List<AbortedTransaction> aborted, Search search) {
+    this.log = log;
+    this.aborted = aborted;
+    this.search = search;
+  }
+
+  void write(CompactedSegment target, OffsetRange lost) throws IOException {
+    long from = Math.max(lost.from(), target.nextOffset());
+    SortedMap<Long, EndMarker> markers = new TreeMap<>();
+    for (AbortedTransaction each : aborted) {
+      if (each.lastOffset() >= from && each.lastOffset() < lost.to()) {
+        markers.put(each.lastOffset(), abortOf(each.producerId()));
+      }
+    }
+    // A commit has to precede a lost abort of its producer, so those come first.
+    List<LostCommits.Commit> due =
+        commits().stream()
+            .filter(each -> each.after() < from && each.before() >= lost.to())
+            .sorted(Comparator.comparingLong(this::boundOf))
+            .toList();
+    long offset = from;
+    for (LostCommits.Commit each : due) {
+      while (markers.containsKey(offset)) {
+        offset++;
+      }
+      if (offset < lost.to()) {
+        markers.put(offset, each.marker());
+        commits().remove(each);
+      }
+    }
+    for (Map.Entry<Long, EndMarker> each : markers.entrySet()) {
+      target.replace(each.getValue().toReplacement(each.getKey(), log.epochAt(each.getKey())));
+    }
+  }
+
+  private long boundOf(LostCommits.Commit commit) {
+    return aborted.stream()
+        .filter(each -> each.producerId() == commit.marker().producerId())
+        .mapToLong(AbortedTransaction::firstOffset)
+        .filter(first -> first > commit.after())
+        .reduce(commit.before(), Math::min);
+  }
+
+  private List<LostCommits.Commit> commits() {
+    if (commits == null) {
+      try {
+        commits = new ArrayList<>(search.run());
+      } catch (IOException e) {
+        LOG.warn(
+            "{} cannot tell whether it has lost commit markers: {}",
+            log.partition(),
+            e.getMessage());
+        commits = new ArrayList<>();
+      }
+    }
+    return commits;
+  }
+
+  /// The index lacks the epochs. The present ones fence no less than the old ones.
+  private EndMarker abortOf(long producerId) {
+    return log.activeProducers().stream()
+        .filter(each -> each.producerId() == producerId)
+        .map(each -> new EndMarker(producerId, each.epoch(), each.coordinatorEpoch(), false))
+        .findAny()
+        .orElseGet(() -> new EndMarker(producerId, (short) 0, 0, false));
+  }
+}
