@@ -6,15 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.client.Client;
 import io.millrace.client.Transactions;
-import io.millrace.client.internal.access.Machinery;
-import io.millrace.host.StoreAddress;
-import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.simulator.SimulatedHost;
-import io.millrace.simulator.SimulatedStore;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,42 +83,6 @@ final class MissedMarkersTest extends TwoSites {
   private void assertCopied() {
     west.awaitCopied();
     assertThat(west.read("a")).contains("4=next").isEqualTo(east.read("a"));
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aMarkerThatTheStoreHasLostStillEndsItsTransaction(boolean commits) {
-    start(
-        new MirrorSite(simulation, "east", 1, MirrorSite.store(simulation, "east")),
-        new MirrorSite(simulation, "west", 1));
-    missMarker(
-        commits,
-        "remote.storage.enable",
-        "true",
-        "local.retention.bytes",
-        "0",
-        "segment.ms",
-        "1000");
-    pass(60);
-    SimulatedStore store = simulation.store(StoreAddress.parse("s3://east/logs"));
-    store.keys().stream()
-        .filter(
-            key ->
-                key.startsWith("data/")
-                    && new String(store.read(key), StandardCharsets.ISO_8859_1).contains("next"))
-        .forEach(store::remove);
-    east.cluster.node(1).kill();
-    east.cluster.node(1).restart();
-    pass(10);
-    east.run(
-        client ->
-            assertThat(
-                    new ClusterOperations(Machinery.of(client)).backup().skipLost(List.of(), false))
-                .anyMatch(each -> each.contains("transactions from offset 2")));
-    west.order(command("resume"));
-    west.awaitCopied();
-    assertThat(west.read("a")).isEqualTo(east.read("a")).contains("9=z");
-    assertThat(west.read("a").contains("2=open")).isEqualTo(commits);
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.segment.LogSlice;
+import io.millrace.tiering.bucket.Damage;
 import io.millrace.tiering.bucket.Keys;
 import io.millrace.tiering.bucket.ObjectWriter;
 import io.millrace.tiering.bucket.Pace;
@@ -140,12 +141,12 @@ final class UploadBatch implements AutoCloseable {
       throws IOException, InterruptedException {
     boolean isAlone = extent.bytes() >= ALONE_BYTES;
     ObjectWriter object = isAlone ? newObject() : sharedObject();
-    Extent copy = extent.toBuilder().position(object.position()).build();
-    if (extent.isSkipped()) {
+    long position = object.position();
+    if (extent.isSkipped() || !tryCopyIntact(extent, object)) {
+      position = object.position();
       copyRemains(extent, object);
-    } else {
-      context.downloads().reader().copy(extent, object);
     }
+    Extent copy = extent.toBuilder().position(position).build();
     done.add(new Done(change, copy, null, object));
     bytes += (long) extent.bytes() + extent.indexBytes();
     if (isAlone) {
@@ -153,7 +154,19 @@ final class UploadBatch implements AutoCloseable {
     }
   }
 
-  /// The checksums of a skipped extent fail anyway, so two downloads have to agree.
+  /// A damaged extent has to move too: its object may have the records of a purged topic.
+  private boolean tryCopyIntact(Extent extent, ObjectWriter object)
+      throws IOException, InterruptedException {
+    try {
+      context.downloads().reader().copy(extent, object);
+      return true;
+    } catch (Damage e) {
+      LOG.warn("An extent is moved as it is: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  /// The checksums of a damaged extent fail anyway, so two downloads have to agree.
   private void copyRemains(Extent extent, ObjectWriter object)
       throws IOException, InterruptedException {
     StoredObject source = extent.stored();
@@ -176,9 +189,10 @@ final class UploadBatch implements AutoCloseable {
       throws IOException, InterruptedException {
     try {
       return context.buckets().read(extent.stored(), position, length);
-    } catch (StoreFailure e) {
-      throw e;
     } catch (IOException e) {
+      if (e instanceof StoreFailure || !extent.isSkipped()) {
+        throw e;
+      }
       return ByteBuffer.allocate(length);
     }
   }

@@ -12,6 +12,7 @@ import io.millrace.protocol.message.RestoreClusterResponse;
 import io.millrace.protocol.message.RestoreClusterResponse.RestoredOffset;
 import io.millrace.simulator.StoreFaults;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +111,25 @@ final class RestoreLossesTest {
       site.pass(Duration.ofMinutes(10));
       site.await(() -> site.status().borrowedBytes() == 0);
       assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 30));
+    }
+  }
+
+  @Test
+  void aDamagedExtentDoesNotKeepAPurgedTopicInTheStore() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      List<String> topics = List.of("old", "secret");
+      topics.forEach(topic -> site.create(topic, 1, 1, Map.of()));
+      site.awaitBackup();
+      site.run(
+          client -> topics.forEach(topic -> client.topic(topic).send("key", topic + " value")));
+      site.awaitBackup();
+      String key = site.keysWith("old value").getFirst();
+      assertThat(site.keysWith("secret value")).containsExactly(key);
+      site.run(client -> client.admin().topics().delete("old"));
+      site.store.flipByte(
+          key, new String(site.store.read(key), StandardCharsets.ISO_8859_1).indexOf("old value"));
+      site.run(client -> client.admin().topics().purge("secret"));
+      site.await(() -> site.keysWith("secret value").isEmpty());
     }
   }
 
