@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.client.record.NewRecord;
 import io.millrace.iceberg.metadata.Head;
 import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.SimulatedStore;
 import io.millrace.simulator.Simulation;
+import io.millrace.simulator.StoreFaults;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,6 +46,27 @@ final class UpkeepTest {
     assertThat(table.manifests()).hasSize(1);
     // Its data files, its manifest, their list, the metadata and the hint.
     assertThat(east.files()).hasSize(table.files().size() + 4).doesNotContain(orphan);
+  }
+
+  @Test
+  void aStoreThatTakesNoWritesIsSweptExceptForTheHintedVersion() {
+    TableSite east = new TableSite(simulation, "east", 1);
+    east.create("a", 1, "table.snapshot.max", "1");
+    east.site.write("a", "x");
+    east.awaitRows("a", 1);
+    east.pass(70);
+    String hint =
+        east.files().stream().filter(key -> key.endsWith("hint.text")).findAny().orElseThrow();
+    String current = east.record("a").metadata().replaceFirst(".*/tables/", "tables/");
+    String hinted = current.replaceFirst("/\\d+-", "/0-");
+    east.store.write(hinted, east.store.read(current));
+    byte[] old = hinted.replaceAll(".*/|\\.metadata\\.json", "").getBytes(StandardCharsets.UTF_8);
+    east.store.faults().set(StoreFaults.Fault.DOWN, SimulatedStore.Request.PUT);
+    east.store.write(hint, old);
+    String orphan = east.files().getFirst().replaceFirst("[^/]+$", "1-0000000000000000.parquet");
+    east.store.write(orphan, new byte[1]);
+    east.pass(70);
+    assertThat(east.files()).doesNotContain(orphan).contains(hinted);
   }
 
   @Test

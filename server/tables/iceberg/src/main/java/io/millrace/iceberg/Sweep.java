@@ -72,7 +72,7 @@ record Sweep(TableServices services, TableRecord table) {
               .build();
       if (services.state().tryWrite(next)) {
         // Readers without a catalog need the version that an old hint names.
-        mayDelete &= Commits.writeHint(services, next);
+        mayDelete &= Commits.writeHint(services, next) || addHintedFiles(needed);
         break;
       }
       now = services.current(table).orElse(null);
@@ -101,6 +101,21 @@ record Sweep(TableServices services, TableRecord table) {
     } catch (Warehouse.LostFile e) {
       LOG.warn("An earlier version of the table of {} has lost {}", table.topic(), e.location());
       return false;
+    }
+  }
+
+  /// A full store takes no new hint, and needs the sweep most. Returns false if the hint is
+  /// unknown.
+  private boolean addHintedFiles(Set<String> files) throws InterruptedException {
+    try {
+      addFiles(Commits.readHint(services, table), files);
+      return true;
+    } catch (IOException e) {
+      LOG.warn(
+          "The sweep of table {} cannot follow its version hint: {}",
+          table.topic(),
+          e.getMessage());
+      return e instanceof Warehouse.LostFile;
     }
   }
 
