@@ -54,13 +54,13 @@ public final class Runner {
 
   /// A mistyped method must not pass beside the other items of `-Dtest`.
   private static void requireNamedMethods(Options options, List<Outcome> outcomes) {
-    for (TestPattern pattern : TestPattern.parse(options.properties().getOrDefault("test", "*"))) {
-      if (pattern.text().contains("#")
-          && outcomes.stream()
-              .flatMap(each -> each.events().stream())
-              .map(event -> event.text().split("[#:\\s]", 3))
-              .noneMatch(
-                  words -> words.length > 1 && pattern.methods().matcher(words[1]).matches())) {
+    List<TestPattern> items = TestPattern.parse(options.properties().getOrDefault("test", "*"));
+    for (TestPattern pattern :
+        items.stream().flatMap(each -> each.namedMethods().stream()).toList()) {
+      if (outcomes.stream()
+          .flatMap(each -> each.events().stream())
+          .map(event -> event.text().split("[#:\\s]", 3))
+          .noneMatch(words -> words.length > 1 && pattern.matches(words[0], words[1]))) {
         throw new UsageException(
             "no test of the part '%s' matches -Dtest=%s".formatted(options.part(), pattern.text()));
       }

@@ -124,6 +124,8 @@ final class RunnerTest {
                 2, "build/test: no test class of the part 'default' matches -Dtest=OnTest\n"));
     assertThat(run("default", "-Dtest=One*#other").exitCode).isEqualTo(2);
     assertThat(run("default", "-Dtest=One*#good,One*#other").exitCode).isEqualTo(2);
+    assertThat(run("default", "-Dtest=OneTest#good+other").exitCode).isEqualTo(2);
+    assertThat(run("default", "-Dtest=OneTest#good").exitCode).isZero();
     assertThat(run("default", "-pl", "b").exitCode).isEqualTo(2);
     assertThat(run("chaos").exitCode).isEqualTo(2);
     assertThat(run("long", "--limit", "1h").exitCode).isEqualTo(2);
