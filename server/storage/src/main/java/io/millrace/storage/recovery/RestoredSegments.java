@@ -7,6 +7,7 @@ import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.producer.LogFiles;
+import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.SegmentSalvage;
 import io.millrace.storage.segment.SegmentScanner;
 import java.io.IOException;
@@ -61,19 +62,25 @@ public final class RestoredSegments {
     try (Disk.@Nullable File own = disk.exists(live) ? disk.openReadOnly(live) : null;
         Disk.File other = disk.openReadOnly(restored)) {
       List<Run> runs =
-          own == null ? new ArrayList<>() : runs(own, base, new TreeMap<>(), Long.MAX_VALUE);
+          own == null ? new ArrayList<>() : runs(own, base, new TreeMap<>(), Long.MAX_VALUE, true);
       long end = endOf(base, runs);
-      if (own != null && replacesEmptyEnd(other, own, base, end)) {
-        runs = runs(own, base, new TreeMap<>(), end - 1);
+      if (own != null) {
+        long ownEnd = replacesEmptyEnd(other, own, base, end) ? end - 1 : Long.MAX_VALUE;
+        runs = runs(own, base, new TreeMap<>(), ownEnd, false);
       }
       TreeMap<Long, Run> known = new TreeMap<>();
       runs.forEach(run -> known.put(run.offsets().from(), run));
-      List<Run> taken = runs(other, base, known, end);
+      List<Run> taken = runs(other, base, known, end, false);
       if (taken.isEmpty()) {
         LOG.warn("{} has nothing that the log lacks, and is ignored", restored);
         return;
       }
       runs.addAll(taken);
+      if (own != null) {
+        // What a repair has put at lost offsets stays only where nothing has come back.
+        taken.forEach(run -> known.put(run.offsets().from(), run));
+        runs.addAll(runs(own, base, known, end, true));
+      }
       runs.sort(Comparator.comparingLong(run -> run.offsets().from()));
       replace(live, base, runs);
       List<OffsetRange> offsets = taken.stream().map(Run::offsets).toList();
@@ -88,7 +95,7 @@ public final class RestoredSegments {
   /// `other` has that batch. Skipped offsets have an empty batch too, but of a later leader epoch.
   private static boolean replacesEmptyEnd(Disk.File other, Disk.File own, long base, long end)
       throws IOException {
-    List<Run> runs = runs(other, base, new TreeMap<>(), end);
+    List<Run> runs = runs(other, base, new TreeMap<>(), end, true);
     if (runs.isEmpty() || runs.getLast().offsets().to() != end || own.size() < BatchHeader.SIZE) {
       return false;
     }
@@ -107,7 +114,12 @@ public final class RestoredSegments {
   }
 
   /// The valid batches of a file that end below `end` and overlap with none of `known`.
-  private static List<Run> runs(Disk.File file, long base, NavigableMap<Long, Run> known, long end)
+  private static List<Run> runs(
+      Disk.File file,
+      long base,
+      NavigableMap<Long, Run> known,
+      long end,
+      boolean withReplacedMarkers)
       throws IOException {
     List<Run> runs = new ArrayList<>();
     int size = (int) Math.min(Integer.MAX_VALUE, file.size());
@@ -123,7 +135,9 @@ public final class RestoredSegments {
                 long first = BatchHeader.baseOffset(window, at);
                 long next = BatchHeader.lastOffset(window, at) + 1;
                 var before = known.floorEntry(next - 1);
-                if (next <= end && (before == null || before.getValue().offsets().to() <= first)) {
+                if (next <= end
+                    && (withReplacedMarkers || !EndMarker.isReplacement(window, at))
+                    && (before == null || before.getValue().offsets().to() <= first)) {
                   add(
                       runs,
                       new Run(

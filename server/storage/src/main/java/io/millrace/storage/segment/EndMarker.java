@@ -58,7 +58,13 @@ public record EndMarker(
 
   /// Whether a batch comes from [#toReplacement]. Another record may have had its offset.
   public static boolean isReplacement(BatchCursor batch) {
-    return batch.isControl() && batch.maxTimestamp() == RecordBatches.NO_TIMESTAMP;
+    return isReplacement(batch.buffer(), batch.position());
+  }
+
+  public static boolean isReplacement(ByteBuffer header, int at) {
+    return BatchHeader.isControl(header, at)
+        && BatchHeader.recordCount(header, at) > 0
+        && BatchHeader.maxTimestamp(header, at) == RecordBatches.NO_TIMESTAMP;
   }
 
   /// The batch that consists of the marker, at offset 0.
