@@ -6,6 +6,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.checkpoint.CompactedOffset;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.Segment;
@@ -117,6 +118,11 @@ public final class LogReshaping {
   /// Returns a snapshot of the producers as of an offset of the local log; empty if there are none.
   public Optional<ByteBuffer> producersAt(long offset) throws IOException {
     return startSnapshot.producersAt(offset);
+  }
+
+  /// Like [#producersAt], even if all producers have expired since.
+  public ProducerStates replayProducersTo(long offset) throws IOException {
+    return startSnapshot.replayTo(offset);
   }
 
   /// Deletes the first segment before it expires, if that is `first` and its topic allows it.

@@ -28,9 +28,14 @@ record StartSnapshot(LogHome home, Path path, GuardedState guarded) {
     if (guarded.ask(state -> state.producers().isEmpty())) {
       return Optional.empty();
     }
+    ProducerStates states = replayTo(offset);
+    return states.isEmpty() ? Optional.empty() : Optional.of(ProducerSnapshot.encode(states));
+  }
+
+  ProducerStates replayTo(long offset) throws IOException {
     ProducerStates states = guarded.ask(state -> state.producers().emptyCopy());
     load(offset, states).runUpTo(offset, (_, _) -> {});
-    return states.isEmpty() ? Optional.empty() : Optional.of(ProducerSnapshot.encode(states));
+    return states;
   }
 
   private ProducerReplay load(long offset, ProducerStates states) throws IOException {

@@ -4,8 +4,6 @@ import io.millrace.host.Disk;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.ActiveProducer;
-import io.millrace.storage.producer.ProducerSnapshot;
-import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.Segment;
@@ -21,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Finds the committed transactions whose markers a damaged segment has lost. A mirror, or a
 /// replica that reads the log again, would keep them open, or end them with the producer's next
@@ -78,7 +77,12 @@ final class LostCommits {
     }
     for (Segment later : log.view().segments().toList()) {
       if (later.baseOffset() > damaged.baseOffset() && !awaited.isEmpty()) {
-        scanForAwaited(later);
+        scan(
+            later,
+            (window, at, _, _) -> {
+              var _ = visit(window, at);
+              return !awaited.isEmpty();
+            });
       }
     }
     lost.addAll(awaited.values());
@@ -86,34 +90,41 @@ final class LostCommits {
   }
 
   private void awaitEarlierTransactions() throws IOException {
-    ProducerStates states = new ProducerStates(Integer.MAX_VALUE);
-    Optional<ByteBuffer> snapshot = log.reshaping().producersAt(damaged.baseOffset());
-    if (snapshot.isPresent()) {
-      var _ = ProducerSnapshot.read(snapshot.get(), states, 0);
-    }
-    for (ActiveProducer each : states.active()) {
-      if (each.transactionStartOffset() >= 0) {
+    for (ActiveProducer each : log.reshaping().replayProducersTo(damaged.baseOffset()).active()) {
+      if (each.transactionStartOffset() >= 0 && hasKnownOutcome(each)) {
         commitAfter(each.producerId(), each.epoch(), damaged.baseOffset() - 1)
             .ifPresent(this::await);
       }
     }
   }
 
-  private void scanForAwaited(Segment segment) throws IOException {
+  /// Compaction forgets an abort together with the last of its batches.
+  private boolean hasKnownOutcome(ActiveProducer open) throws IOException {
+    long start = open.transactionStartOffset();
+    AtomicBoolean isKnown =
+        new AtomicBoolean(start < log.logStartOffset() && !log.config().retention().isCompacting());
+    for (Segment earlier : log.view().segments().toList()) {
+      if (!isKnown.get()
+          && earlier.baseOffset() < damaged.baseOffset()
+          && earlier.nextOffset(earlier.end()) > start) {
+        scan(
+            earlier,
+            (window, at, _, _) -> {
+              isKnown.set(
+                  BatchHeader.producerId(window, at) == open.producerId()
+                      && BatchHeader.baseOffset(window, at) >= start);
+              return !isKnown.get();
+            });
+      }
+    }
+    return isKnown.get();
+  }
+
+  private static void scan(Segment segment, SegmentScanner.Visitor visitor) throws IOException {
     int size = segment.sizeInBytes();
     Disk.File file = segment.file().acquire();
     try {
-      var _ =
-          new SegmentScanner(file, size)
-              .scan(
-                  0,
-                  size,
-                  segment.baseOffset(),
-                  false,
-                  (window, at, _, _) -> {
-                    var _ = visit(window, at);
-                    return !awaited.isEmpty();
-                  });
+      var _ = new SegmentScanner(file, size).scan(0, size, segment.baseOffset(), false, visitor);
     } finally {
       segment.file().release();
     }
@@ -125,7 +136,8 @@ final class LostCommits {
 
   /// Ends the wait for a batch's producer. Returns the marker that has to follow the batch.
   private Optional<Commit> visit(ByteBuffer window, int at) {
-    if (!BatchHeader.isTransactional(window, at) || BatchHeader.recordCount(window, at) == 0) {
+    // A batch that compaction has emptied still opens a transaction.
+    if (!BatchHeader.isTransactional(window, at)) {
       return Optional.empty();
     }
     long producerId = BatchHeader.producerId(window, at);

@@ -9,11 +9,14 @@ import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.compaction.CompactedSegment;
 import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.SegmentSwap;
+import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.EndedTransaction;
 import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentSalvage;
@@ -24,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +51,9 @@ final class SegmentRepair {
   private final List<OffsetRange> copied = new ArrayList<>();
   private final List<OffsetRange> lost = new ArrayList<>();
   private final List<AbortedTransaction> aborted = new ArrayList<>();
+
+  /// Finds the aborted transactions in the batches, if the segment's index of them is damaged too.
+  private @Nullable ProducerStates replay;
 
   SegmentRepair(PartitionLog log, OtherReplicas others) {
     this.log = log;
@@ -72,8 +79,14 @@ final class SegmentRepair {
     if (log.truncations() != truncations) {
       return false; // It may only have looked damaged, because it was being truncated.
     }
-    // If the file was deleted externally, the remaining steps still need it to exist.
+    // If a file was deleted externally, the remaining steps still need it to exist.
     disk.open(damaged.file().path(), Disk.OpenMode.CREATE_IF_MISSING).close();
+    if (damaged.transactionIndex().file().count() > 0) {
+      disk.open(
+              path.resolve(LogNames.file(damaged.baseOffset(), LogNames.TRANSACTION_INDEX)),
+              Disk.OpenMode.CREATE_IF_MISSING)
+          .close();
+    }
     if (damaged == log.view().segments().active()) {
       log.reshaping().roll(log.home().host().clock().wallMs());
       log.flush();
@@ -150,8 +163,10 @@ final class SegmentRepair {
               log,
               aborted,
               () ->
-                  new LostCommits(log, damaged)
-                      .find(scanner(patchy, damaged, size), readable.parts()));
+                  replay != null
+                      ? List.of()
+                      : new LostCommits(log, damaged)
+                          .find(scanner(patchy, damaged, size), readable.parts()));
       List<OffsetRange> missing = new ArrayList<>(readable.missing());
       if (readable.isEndMissing()) {
         missing.add(new OffsetRange(readable.endOffset(), endOffset));
@@ -190,7 +205,7 @@ final class SegmentRepair {
     }
   }
 
-  private static void keep(CompactedSegment target, Disk.File file, SegmentSalvage.Part part)
+  private void keep(CompactedSegment target, Disk.File file, SegmentSalvage.Part part)
       throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
     int position = part.from();
@@ -201,7 +216,7 @@ final class SegmentRepair {
       int end = 0;
       while (batch.next()) {
         check(batch);
-        target.replace(batch.slice());
+        write(target, batch);
         end = batch.position() + batch.sizeInBytes();
       }
       if (end == 0) {
@@ -212,6 +227,22 @@ final class SegmentRepair {
       }
       position += end;
     }
+  }
+
+  private void write(CompactedSegment target, BatchCursor batch) throws IOException {
+    EndedTransaction ended =
+        replay == null ? null : replay.add(batch.buffer(), batch.position(), 0);
+    if (ended != null
+        && ended.isAborted()
+        && (aborted.isEmpty() || aborted.getLast().lastOffset() < ended.markerOffset())) {
+      aborted.add(
+          new AbortedTransaction(
+              ended.producerId(),
+              ended.firstOffset(),
+              ended.markerOffset(),
+              ended.lastStableOffset()));
+    }
+    target.replace(batch.slice());
   }
 
   private static void check(BatchCursor batch) throws IOException {
@@ -258,7 +289,7 @@ final class SegmentRepair {
           || batch.partitionLeaderEpoch() != log.epochAt(batch.baseOffset())) {
         throw new IOException("another replica has different records at offset " + next);
       }
-      target.replace(batch.slice());
+      write(target, batch);
       copied.add(new OffsetRange(batch.baseOffset(), batch.nextOffset()));
       next = batch.nextOffset();
     }
@@ -267,14 +298,15 @@ final class SegmentRepair {
   }
 
   /// The transaction index is a separate file, and may be intact.
-  private void readAborted(Segment damaged) {
+  private void readAborted(Segment damaged) throws IOException {
     try {
       TransactionIndex index = damaged.transactionIndex();
       for (int i = 0; i < index.file().count(); i++) {
         aborted.add(index.entryAt(i));
       }
     } catch (IOException e) {
-      LOG.warn("{}: {}; some aborted transactions are unknown", path, e.getMessage());
+      LOG.warn("{}: {}; it is rebuilt from the markers that are left", path, e.getMessage());
+      replay = log.reshaping().replayProducersTo(damaged.baseOffset());
     }
   }
 

@@ -78,7 +78,7 @@ public class CompactionTest {
   private final Map<Long, Integer> sequences = new HashMap<>();
   private int values;
 
-  private static void compact(PartitionLog log, int keyBytes) throws Exception {
+  public static void compact(PartitionLog log, int keyBytes) throws Exception {
     log.reshaping().roll(1);
     log.flush();
     log.noteCommitted(log.logEndOffset());

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.host.Disk;
 import io.millrace.host.Host;
 import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import io.millrace.storage.ConfigBuilder;
 import io.millrace.storage.Fixture;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
+import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.compaction.CompactionTest;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
@@ -19,6 +22,7 @@ import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.recovery.RecoveryCase;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.DamagedBatchException;
@@ -29,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -275,6 +280,9 @@ final class SegmentRepairTest {
     long offset = random.nextLong(BATCHES, log.logEndOffset());
     long base = log.view().segments().get(log.view().segments().indexOf(offset)).baseOffset();
     reopen();
+    Path data = temporary.resolve("data");
+    byte[] intact = Files.readAllBytes(Fixture.logFile(data, base));
+    List<OffsetRange> lost = new ArrayList<>();
     try (Disk.File file =
         host.disk()
             .open(Fixture.logFile(temporary.resolve("data"), base), Disk.OpenMode.EXISTING)) {
@@ -284,11 +292,78 @@ final class SegmentRepairTest {
         if (batch.baseOffset() == offset || random.nextInt(3) == 0) {
           file.write(ByteBuffer.wrap(new byte[] {99}), batch.position() + 30);
           before.remove(batch.baseOffset());
+          lost.add(new OffsetRange(batch.baseOffset(), batch.nextOffset()));
         }
       }
     }
     assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(offset)).isTrue();
     assertThat(outcomes()).isEqualTo(before);
+    assertThat(LossReport.of(log).orElseThrow().missing()).isEqualTo(LostOffsets.merged(lost));
+
+    Files.write(Fixture.file(data, base, LogNames.LOG + LogNames.RESTORED), intact);
+    reopen();
+    assertThat(Fixture.logFile(data, base)).hasBinaryContent(intact);
+  }
+
+  @Test
+  void anAbortThatCompactionHasForgottenGetsNoCommit() throws Exception {
+    Path data = temporary.resolve("compacted");
+    LogConfig config =
+        ConfigBuilder.from(CONFIG)
+            .cleanupPolicy(false, true)
+            .compaction(new LogConfig.Compaction(0, 0, Long.MAX_VALUE, Long.MAX_VALUE))
+            .build();
+    try (LogDirectory home = Fixture.open(data)) {
+      PartitionLog compacted = Fixture.openLog(home, CONFIG);
+      Fixture.append(compacted, Fixture.batch(1, 1, 1));
+      Fixture.appendInTransaction(compacted, 7, 2, 0, 1);
+      Fixture.append(compacted, keyed(0));
+      compacted.reshaping().roll(1);
+    }
+    // The stop has left a snapshot in which the transaction is open.
+    try (LogDirectory home = Fixture.open(data)) {
+      PartitionLog compacted = Fixture.openLog(home, config);
+      Path snapshot = ProducerSnapshot.path(compacted.path(), 3);
+      byte[] open = Files.readAllBytes(snapshot);
+      Fixture.append(compacted, keyed(2));
+      Fixture.end(compacted, 7, 3, false);
+      for (int key = 3; key < 6; key++) {
+        Fixture.append(compacted, keyed(key));
+        CompactionTest.compact(compacted, 1 << 20);
+      }
+      assertThat(compacted.localAbortedTransactions(0, 5)).isEmpty();
+      Files.write(snapshot, open);
+      try (Disk.File file = host.disk().open(Fixture.logFile(data, 3), Disk.OpenMode.EXISTING)) {
+        file.write(ByteBuffer.wrap(new byte[] {99}), 30);
+      }
+      assertThat(new SegmentRepair(compacted, OtherReplicas.NONE).run(3)).isTrue();
+      assertThat(Fixture.readAll(compacted, 3, 1 << 20).getFirst().baseOffset()).isEqualTo(4);
+    }
+  }
+
+  /// Two of these fit no segment, so compaction joins none.
+  private static ByteBuffer keyed(int key) {
+    return new RecordBatchBuilder().append(1, new byte[] {(byte) key}, new byte[700]).build();
+  }
+
+  @Test
+  void aRepairRebuildsADamagedTransactionIndex() throws Exception {
+    Fixture.appendInTransaction(log, 7, 2, 0, 1);
+    long marker = Fixture.end(log, 7, 2, false).lastOffset();
+    Fixture.appendInTransaction(log, 7, 2, 1, 1);
+    long base = log.view().segments().active().baseOffset();
+    reopen();
+    Path data = temporary.resolve("data");
+    for (String ending : List.of(LogNames.LOG, LogNames.TRANSACTION_INDEX)) {
+      try (Disk.File file =
+          host.disk().open(Fixture.file(data, base, ending), Disk.OpenMode.EXISTING)) {
+        file.write(ByteBuffer.wrap(new byte[] {99}), file.size() - 2);
+      }
+    }
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(base)).isTrue();
+    assertThat(log.localAbortedTransactions(0, log.logEndOffset()))
+        .extracting(AbortedTransaction::lastOffset)
+        .containsExactly(marker);
   }
 
   static IntStream seeds() {
