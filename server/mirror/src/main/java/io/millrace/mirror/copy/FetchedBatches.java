@@ -11,6 +11,7 @@ import io.millrace.protocol.record.RecordCursor;
 import io.millrace.protocol.record.RecordHeader;
 import io.millrace.protocol.record.TimestampType;
 import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.segment.EndMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ record FetchedBatches(ByteBuffer bytes, int lastEpoch, boolean hasGaps, boolean 
       if (batch.baseOffset() < end && next == end) {
         return new FetchedBatches(trimmed(name, batch, end), epoch, false, hasTransactions);
       }
-      hasGaps |= batch.nextOffset() - next > batch.recordCount();
+      hasGaps |= batch.nextOffset() - next > batch.recordCount() || EndMarker.isReplacement(batch);
       next = batch.nextOffset();
     }
     if (from == to) {

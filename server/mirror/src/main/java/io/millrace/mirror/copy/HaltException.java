@@ -6,7 +6,7 @@ import io.millrace.protocol.TopicPartition;
 public final class HaltException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private static final String MISSED_MARKER = "the source has compacted a transaction";
+  private static final String MISSED_MARKER = "the source has compacted or lost a transaction";
 
   HaltException(String reason) {
     super(reason);

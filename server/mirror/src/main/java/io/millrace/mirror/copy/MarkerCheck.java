@@ -14,21 +14,31 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Halts a copy whose source may have compacted the marker of a transaction that is open here. The
 /// producer's next marker would otherwise decide the outcome. Compaction keeps a marker for
 /// `delete.retention.ms` after the last of its records has gone.
+///
+/// A source replaces a marker that it has lost, but perhaps at an offset that the copy has passed.
+/// That halts the copy too.
 record MarkerCheck(LogQueries source) {
+  /// Most responses for a compacted topic have gaps, so the search for a replaced marker is short.
+  private static final int COMPACTED_SEARCH_OFFSETS = 1_000;
+
   /// A response that lacks offsets.
   ///
   /// @param open the transactions whose markers may have been at those offsets
+  /// @param mayCommit those of them whose producers do not continue with an abort marker
   /// @param lagMs how long ago the copy was complete
   /// @param retentionMs the lowest `delete.retention.ms` that the copy has had since then
-  record Gap(List<ActiveProducer> open, long lagMs, long retentionMs) {}
+  record Gap(
+      List<ActiveProducer> open, List<ActiveProducer> mayCommit, long lagMs, long retentionMs) {}
 
   private interface Batches {
     ByteBuffer from(long offset) throws IOException, InterruptedException;
@@ -44,26 +54,44 @@ record MarkerCheck(LogQueries source) {
           batch.baseOffset() > next
               || (batch.recordCount() == 0 && (batch.isControl() || !batch.hasProducerId()));
       if (batch.producerId() == producerId && batch.recordCount() > 0) {
-        // Even the abort of a later transaction hides only records that the source has removed.
-        return hasGap && !BatchComparison.isAbort(batch);
+        return hasGap;
       }
+      hasGap |= EndMarker.isReplacement(batch);
     }
     return hasGap;
+  }
+
+  /// Even the abort of a later transaction hides only records that the source has removed.
+  static boolean continuesWithAbort(long producerId, ByteBuffer batches) {
+    for (BatchCursor batch = RecordBatches.over(batches); batch.next(); ) {
+      if (batch.producerId() == producerId && batch.recordCount() > 0) {
+        return BatchComparison.isAbort(batch);
+      }
+    }
+    return false;
   }
 
   void run(CopySession.Asked asked, Gap gap)
       throws IOException, InterruptedException, HaltException {
     TopicPartition name = asked.copy().name();
-    // The copy follows a change of the setting some seconds late.
-    if (gap.lagMs <= gap.retentionMs && gap.lagMs <= sourceRetentionMs(name.topic())) {
-      return;
-    }
     PartitionLog log = asked.copy().partition().log();
+    boolean isCompacted = log.config().retention().isCompacting();
+    // The copy follows a change of the setting some seconds late.
+    boolean mayBeGone =
+        !isCompacted || gap.lagMs > gap.retentionMs || gap.lagMs > sourceRetentionMs(name.topic());
     long end = log.logEndOffset();
+    long start = source.start(name);
+    long searched = isCompacted ? Math.max(start, end - COMPACTED_SEARCH_OFFSETS) : start;
+    Batches there = offset -> source.read(name, offset);
     for (ActiveProducer open : gap.open) {
-      if (hasRecord(open, offset -> read(log, offset, end), log.logStartOffset(), end)
-          && !hasRecord(open, offset -> source.read(name, offset), source.start(name), end)
-          && asked.copy().position().equals(asked.position())) {
+      boolean isMissed =
+          has(EndMarker::isReplacement, open, there, searched, end)
+              || (mayBeGone
+                  && gap.mayCommit.contains(open)
+                  && has(
+                      _ -> true, open, offset -> read(log, offset, end), log.logStartOffset(), end)
+                  && !has(_ -> true, open, there, start, end));
+      if (isMissed && asked.copy().position().equals(asked.position())) {
         throw HaltException.missedMarker(name, open.transactionStartOffset());
       }
     }
@@ -101,7 +129,9 @@ record MarkerCheck(LogQueries source) {
     }
   }
 
-  private static boolean hasRecord(ActiveProducer open, Batches log, long start, long end)
+  /// Whether a log has such a batch of the transaction, with a record.
+  private static boolean has(
+      Predicate<BatchCursor> kind, ActiveProducer open, Batches log, long start, long end)
       throws IOException, InterruptedException {
     long next = Math.max(open.transactionStartOffset(), start);
     while (next < end) {
@@ -110,7 +140,8 @@ record MarkerCheck(LogQueries source) {
       while (batch.next()) {
         if (batch.baseOffset() < end
             && batch.producerId() == open.producerId()
-            && batch.recordCount() > 0) {
+            && batch.recordCount() > 0
+            && kind.test(batch)) {
           return true;
         }
         next = batch.nextOffset();

@@ -225,7 +225,15 @@ public final class PartitionCopy {
       return open.isEmpty()
           ? Optional.empty()
           : Optional.of(
-              new MarkerCheck.Gap(open, lagMs(topic) + completeFetchMs, lowestRetentionMs));
+              new MarkerCheck.Gap(
+                  open,
+                  open.stream()
+                      .filter(
+                          each ->
+                              !MarkerCheck.continuesWithAbort(each.producerId(), batches.bytes()))
+                      .toList(),
+                  lagMs(topic) + completeFetchMs,
+                  lowestRetentionMs));
     } finally {
       lock.unlock();
     }

@@ -43,6 +43,8 @@ public record BatchComparison(
     }
     Map<Long, List<?>> ones = recordsOf(first.values(), from, to);
     Map<Long, List<?>> others = recordsOf(second.values(), from, to);
+    removeReplacements(first, ones, others);
+    removeReplacements(second, others, ones);
     long differing =
         ones.keySet().stream()
             .filter(
@@ -93,7 +95,7 @@ public record BatchComparison(
             parts.add(record.headerKey());
             parts.add(checksum(record.headerValue()));
           }
-          if (record.offset() >= from && record.offset() < to && !isReplacedCommit(batch)) {
+          if (record.offset() >= from && record.offset() < to) {
             // An abort marker that a repair has written again lacks its time and epochs.
             records.put(record.offset(), isAbort(batch) ? List.of(batch.producerId()) : parts);
           }
@@ -103,9 +105,16 @@ public record BatchComparison(
     return records;
   }
 
-  /// The replacement of a lost commit marker may have the offset of any lost record.
-  private static boolean isReplacedCommit(BatchCursor batch) {
-    return EndMarker.isReplacement(batch) && !isAbort(batch);
+  /// The replacement of a lost marker may have the offset of any lost record.
+  private static void removeReplacements(
+      Map<Long, ByteBuffer> batches, Map<Long, List<?>> records, Map<Long, List<?>> others) {
+    batches.forEach(
+        (offset, batch) -> {
+          if (EndMarker.isReplacement(batch, batch.position())
+              && !Objects.equals(records.get(offset), others.get(offset))) {
+            records.remove(offset);
+          }
+        });
   }
 
   public static boolean isAbort(BatchCursor batch) {

@@ -39,7 +39,7 @@ public final class MirrorReads {
                 slice.file().read(all, slice.position());
                 long end = slice.endOffset();
                 return isHole(all.flip())
-                    ? remote.lostMarkers(offset).then(lost -> withMarkers(log, all, lost))
+                    ? remote.lostMarkers(offset, log).then(lost -> withMarkers(log, all, lost))
                     : log.abortedTransactions(offset, end)
                         .map(aborted -> without(aborted, all, end));
               }
@@ -63,7 +63,8 @@ public final class MirrorReads {
         log.activeProducers().stream()
             .map(ActiveProducer::transactionStartOffset)
             .collect(Collectors.toSet());
-    return log.abortedTransactions(from, last + 1)
+    long earliest = lost.stream().mapToLong(EndedTransaction::firstOffset).reduce(from, Math::min);
+    return log.abortedTransactions(earliest, last + 1)
         .map(
             aborted -> {
               List<ByteBuffer> batches = new ArrayList<>();

@@ -40,9 +40,11 @@ public interface RemoteLog {
   /// restore or of lost records.
   boolean hasUnmarkedAborts(long from, long bound);
 
-  /// The transactions whose markers the store has lost in the extent that has this offset. Each
-  /// names a lost offset for its marker. One of them may in fact have ended later.
-  Read<List<EndedTransaction>> lostMarkers(long offset) throws IOException;
+  /// The transactions whose markers the store has lost around this offset. Each names a lost offset
+  /// for its marker. [#abortedTransactions] has the last word on their outcomes.
+  ///
+  /// @param local tells which transactions were still open at the end of the store
+  Read<List<EndedTransaction>> lostMarkers(long offset, PartitionLog local) throws IOException;
 
   /// The first record below `bound` whose timestamp is at or after `timestamp`.
   Read<Optional<TimestampAndOffset>> offsetForTimestamp(long timestamp, long bound)

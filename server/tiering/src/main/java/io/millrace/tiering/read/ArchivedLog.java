@@ -10,7 +10,6 @@ import io.millrace.storage.log.TimeLookup;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.segment.AbortedTransaction;
-import io.millrace.storage.segment.EndedTransaction;
 import io.millrace.storage.segment.LogSlice;
 import io.millrace.storage.segment.TimestampAndOffset;
 import io.millrace.tiering.extent.ExtentIndex;
@@ -124,35 +123,6 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
     }
     return new ExtentIndex(
         List.of(), ended, open.isEmpty() ? ByteBuffer.allocate(0) : ProducerSnapshot.encode(open));
-  }
-
-  public Read<List<EndedTransaction>> lostMarkers(long offset) throws IOException {
-    int number = archive.indexOf(offset);
-    return number == archive.extents().size() || !archive.extents().get(number).isSkipped()
-        ? Read.ready(List.of())
-        : index(archive.extents().get(number)).map(ArchivedLog::markersOf);
-  }
-
-  /// A stand-in has all markers at one offset. The oldest transactions have most surely ended.
-  private static List<EndedTransaction> markersOf(ExtentIndex index) {
-    List<EndedTransaction> all = new ArrayList<>();
-    long offset = -1;
-    for (ExtentIndex.Transaction each :
-        index.transactions().stream()
-            .sorted(
-                Comparator.comparingLong(ExtentIndex.Transaction::markerOffset)
-                    .thenComparingLong(ExtentIndex.Transaction::firstOffset))
-            .toList()) {
-      offset = Math.max(offset + 1, each.markerOffset());
-      all.add(
-          new EndedTransaction(
-              each.producerId(),
-              each.firstOffset(),
-              offset,
-              !each.isCommitted(),
-              each.firstOffset()));
-    }
-    return all;
   }
 
   /// The producer snapshot as of the end; empty if there are no producers.

@@ -118,8 +118,9 @@ public record RemoteLogs(
     }
 
     @Override
-    public Read<List<EndedTransaction>> lostMarkers(long offset) throws IOException {
-      return log.lostMarkers(offset);
+    public Read<List<EndedTransaction>> lostMarkers(long offset, PartitionLog local)
+        throws IOException {
+      return new SkippedMarkers(log, local).around(offset);
     }
 
     @Override
