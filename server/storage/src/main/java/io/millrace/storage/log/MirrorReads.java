@@ -4,6 +4,7 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.EndedTransaction;
@@ -39,11 +40,17 @@ public final class MirrorReads {
                 slice.file().read(all, slice.position());
                 long end = slice.endOffset();
                 return isHole(all.flip())
-                    ? remote.lostMarkers(offset, log).then(lost -> withMarkers(log, all, lost))
+                    ? remote
+                        .lostMarkers(offset, at -> producersAt(log, at))
+                        .then(lost -> withMarkers(log, all, lost))
                     : log.abortedTransactions(offset, end)
                         .map(aborted -> without(aborted, all, end));
               }
             });
+  }
+
+  private static ProducerStates producersAt(PartitionLog log, long offset) throws IOException {
+    return log.reshaping().replayProducersTo(Math.max(offset, log.logStartOffset()));
   }
 
   private static boolean isHole(ByteBuffer batches) {

@@ -2,6 +2,7 @@ package io.millrace.storage.log;
 
 import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.EndedTransaction;
 import io.millrace.storage.segment.LogSlice;
@@ -44,7 +45,12 @@ public interface RemoteLog {
   /// for its marker. [#abortedTransactions] has the last word on their outcomes.
   ///
   /// @param local tells which transactions were still open at the end of the store
-  Read<List<EndedTransaction>> lostMarkers(long offset, PartitionLog local) throws IOException;
+  Read<List<EndedTransaction>> lostMarkers(long offset, LocalProducers local) throws IOException;
+
+  /// The producers of the local log as of an offset, or as of its start if that is later.
+  interface LocalProducers {
+    ProducerStates at(long offset) throws IOException;
+  }
 
   /// The first record below `bound` whose timestamp is at or after `timestamp`.
   Read<Optional<TimestampAndOffset>> offsetForTimestamp(long timestamp, long bound)

@@ -118,7 +118,7 @@ public record RemoteLogs(
     }
 
     @Override
-    public Read<List<EndedTransaction>> lostMarkers(long offset, PartitionLog local)
+    public Read<List<EndedTransaction>> lostMarkers(long offset, RemoteLog.LocalProducers local)
         throws IOException {
       return new SkippedMarkers(log, local).around(offset);
     }

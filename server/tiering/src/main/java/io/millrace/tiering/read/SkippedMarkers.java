@@ -1,8 +1,8 @@
 package io.millrace.tiering.read;
 
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
-import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
+import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.EndedTransaction;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// Finds the transactions that have ended in skipped extents. Without an index, those are the ones
 /// that were open before the lost extents, and not after them. Each had a marker there, so the lost
 /// offsets have room for all.
-record SkippedMarkers(ArchivedLog log, PartitionLog local) {
+record SkippedMarkers(ArchivedLog log, RemoteLog.LocalProducers local) {
   Read<List<EndedTransaction>> around(long offset) throws IOException {
     int number = log.archive().indexOf(offset);
     if (number == extents().size() || !extents().get(number).isSkipped()) {
@@ -89,11 +89,7 @@ record SkippedMarkers(ArchivedLog log, PartitionLog local) {
     }
     Read<Stream<Long>> known =
         number + 1 == extents().size()
-            ? Read.ready(
-                startsIn(
-                    local
-                        .reshaping()
-                        .replayProducersTo(Math.max(lost.endOffset(), local.logStartOffset()))))
+            ? Read.ready(startsIn(local.at(lost.endOffset())))
             : log.index(extents().get(number + 1))
                 .map(
                     next ->
