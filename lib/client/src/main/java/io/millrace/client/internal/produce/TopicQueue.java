@@ -295,13 +295,15 @@ final class TopicQueue {
           lock.lock();
           try {
             ClientException reason = refusal.get();
-            isMissing = reason == null;
             if (reason == null) {
+              isMissing = true;
               return List.of();
             }
             queues().forEach(queue -> closings.add(() -> queue.close(reason)));
             retire(partitions);
             partitions = null;
+            // Senders read both without the lock, and must not find the old queues after this.
+            isMissing = false;
             return giveUp(each -> reason);
           } finally {
             lock.unlock();
