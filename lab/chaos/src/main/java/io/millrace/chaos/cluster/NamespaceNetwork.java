@@ -2,18 +2,22 @@ package io.millrace.chaos.cluster;
 
 import io.millrace.nodes.NodeAddress;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /// A network namespace for each node. All are connected to one bridge, and so are the clients.
 /// Needs root and iproute2. A machine can have several such networks: each has a bridge `mrcN` and
-/// the addresses 10.91.N.*.
+/// the addresses 10.91.N.*. The names of namespaces are shared even by processes that do not see
+/// each other's bridges, so they contain the pid of their owner.
 final class NamespaceNetwork implements Network {
   private static final int MAX_NETWORKS = 200;
   private static final int CLIENT_PORT = 9092;
   private static final int CONTROLLER_PORT = 9093;
+  private static final long PID = ProcessHandle.current().pid();
+  private static final Pattern NAMESPACE = Pattern.compile("(?m)^mrc[0-9]+-[0-9]+-([0-9]+)");
+  private static final Pattern ALIAS = Pattern.compile("alias ([0-9]+)");
 
   private final int nodes;
   private final int number;
@@ -27,7 +31,8 @@ final class NamespaceNetwork implements Network {
 
   /// Whether this user can create such a network on this machine.
   static boolean probeSupport() throws InterruptedException {
-    String probe = "mrcprobe" + ProcessHandle.current().pid();
+    String probe = "mrcprobe" + PID;
+    Shell.attempt("ip", "netns", "del", probe);
     if (!Shell.succeeds("ip", "netns", "add", probe)) {
       return false;
     }
@@ -37,6 +42,7 @@ final class NamespaceNetwork implements Network {
   }
 
   static NamespaceNetwork create(int nodes) throws IOException, InterruptedException {
+    removeAbandonedNamespaces();
     for (int number = 1; number <= MAX_NETWORKS; number++) {
       NamespaceNetwork network = new NamespaceNetwork(nodes, number);
       if (network.claim()) {
@@ -47,23 +53,29 @@ final class NamespaceNetwork implements Network {
     throw new IOException("all of mrc1 to mrc" + MAX_NETWORKS + " are taken: see ip link");
   }
 
+  private static void removeAbandonedNamespaces() throws IOException, InterruptedException {
+    Matcher space = NAMESPACE.matcher(Shell.run("ip", "netns", "list"));
+    while (space.find()) {
+      if (isDead(space.group(1))) {
+        Shell.attempt("ip", "netns", "del", space.group());
+      }
+    }
+  }
+
+  private static boolean isDead(String pid) {
+    return ProcessHandle.of(Long.parseLong(pid)).isEmpty();
+  }
+
   /// Claims a bridge. Its alias is the pid of its owner; it is free if that process is dead.
   private boolean claim() throws IOException, InterruptedException {
-    Path alias = Path.of("/sys/class/net/" + bridge + "/ifalias");
-    if (Files.exists(alias)) {
-      String owner = Files.readString(alias).strip();
-      boolean alive =
-          !owner.matches("[0-9]+")
-              || ProcessHandle.of(Long.parseLong(owner)).map(ProcessHandle::isAlive).orElse(false);
-      if (alive) {
-        return false;
-      }
-      remove();
+    Matcher owner = ALIAS.matcher(Shell.attempt("ip", "link", "show", bridge).output());
+    if (owner.find() && isDead(owner.group(1))) {
+      Shell.attempt("ip", "link", "del", bridge);
     }
     if (!Shell.succeeds("ip", "link", "add", bridge, "type", "bridge")) {
       return false;
     }
-    Shell.run("ip", "link", "set", bridge, "alias", Long.toString(ProcessHandle.current().pid()));
+    Shell.run("ip", "link", "set", bridge, "alias", Long.toString(PID));
     return true;
   }
 
@@ -72,9 +84,11 @@ final class NamespaceNetwork implements Network {
     Shell.run("ip", "link", "set", bridge, "up");
     for (int node = 1; node <= nodes; node++) {
       String space = space(node);
+      // A process that was killed may have had the same bridge or the same pid.
+      remove(node);
       Shell.run("ip", "netns", "add", space);
-      Shell.run("ip", "link", "add", space, "type", "veth", "peer", "name", "eth0", "netns", space);
-      Shell.run("ip", "link", "set", space, "master", bridge, "up");
+      Shell.run("ip", "link", "add", port(node), "type", "veth", "peer", "eth0", "netns", space);
+      Shell.run("ip", "link", "set", port(node), "master", bridge, "up");
       Shell.run("ip", "-n", space, "addr", "add", host(node) + "/24", "dev", "eth0");
       Shell.run("ip", "-n", space, "link", "set", "eth0", "up");
       Shell.run("ip", "-n", space, "link", "set", "lo", "up");
@@ -82,6 +96,10 @@ final class NamespaceNetwork implements Network {
   }
 
   private String space(int node) {
+    return port(node) + "-" + PID;
+  }
+
+  private String port(int node) {
     return bridge + "-" + node;
   }
 
@@ -109,7 +127,7 @@ final class NamespaceNetwork implements Network {
   /// Detaches the port from the bridge, so packets are dropped silently.
   @Override
   public void isolate(int node) throws IOException, InterruptedException {
-    Shell.run("ip", "link", "set", space(node), "nomaster");
+    Shell.run("ip", "link", "set", port(node), "nomaster");
   }
 
   /// Gives the sender a wrong MAC address for the receiver.
@@ -152,7 +170,7 @@ final class NamespaceNetwork implements Network {
 
   @Override
   public void heal(int node) throws IOException, InterruptedException {
-    Shell.run("ip", "link", "set", space(node), "master", bridge);
+    Shell.run("ip", "link", "set", port(node), "master", bridge);
     for (int other = 1; other <= nodes; other++) {
       // Fails harmlessly if there is no entry.
       Shell.attempt("ip", "-n", space(node), "neigh", "del", host(other), "dev", "eth0");
@@ -163,21 +181,17 @@ final class NamespaceNetwork implements Network {
   @Override
   public void close() {
     try {
-      remove();
+      for (int node = 1; node <= nodes; node++) {
+        remove(node);
+      }
+      Shell.attempt("ip", "link", "del", bridge);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void remove() throws InterruptedException {
-    String spaces = Shell.attempt("ip", "netns", "list").output();
-    for (String line : spaces.split("\n", -1)) {
-      String space = line.split(" ", 2)[0];
-      if (space.startsWith(bridge + "-")) {
-        Shell.attempt("ip", "netns", "del", space);
-        Shell.attempt("ip", "link", "del", space);
-      }
-    }
-    Shell.attempt("ip", "link", "del", bridge);
+  private void remove(int node) throws InterruptedException {
+    Shell.attempt("ip", "link", "del", port(node));
+    Shell.attempt("ip", "netns", "del", space(node));
   }
 }
