@@ -18,6 +18,7 @@ import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -83,17 +84,14 @@ record MarkerCheck(LogQueries source) {
     long start = source.start(name);
     long searched = isCompacted ? Math.max(start, end - COMPACTED_SEARCH_OFFSETS) : start;
     Batches there = offset -> source.read(name, offset);
-    for (ActiveProducer open : gap.open) {
-      boolean isMissed =
-          has(EndMarker::isReplacement, open, there, searched, end)
-              || (mayBeGone
-                  && gap.mayCommit.contains(open)
-                  && has(
-                      _ -> true, open, offset -> read(log, offset, end), log.logStartOffset(), end)
-                  && !has(_ -> true, open, there, start, end));
-      if (isMissed && asked.copy().position().equals(asked.position())) {
-        throw HaltException.missedMarker(name, open.transactionStartOffset());
-      }
+    List<ActiveProducer> missed = having(EndMarker::isReplacement, gap.open, there, searched, end);
+    if (missed.isEmpty() && mayBeGone) {
+      Batches here = offset -> read(log, offset, end);
+      missed = having(_ -> true, gap.mayCommit, here, log.logStartOffset(), end);
+      missed.removeAll(having(_ -> true, missed, there, start, end));
+    }
+    if (!missed.isEmpty() && asked.copy().position().equals(asked.position())) {
+      throw HaltException.missedMarker(name, firstOffset(missed));
     }
   }
 
@@ -129,27 +127,38 @@ record MarkerCheck(LogQueries source) {
     }
   }
 
-  /// Whether a log has such a batch of the transaction, with a record.
-  private static boolean has(
-      Predicate<BatchCursor> kind, ActiveProducer open, Batches log, long start, long end)
+  private static long firstOffset(List<ActiveProducer> open) {
+    return open.stream()
+        .mapToLong(ActiveProducer::transactionStartOffset)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /// The transactions of which a log has such a batch, with a record.
+  private static List<ActiveProducer> having(
+      Predicate<BatchCursor> kind, List<ActiveProducer> open, Batches log, long start, long end)
       throws IOException, InterruptedException {
-    long next = Math.max(open.transactionStartOffset(), start);
+    List<ActiveProducer> lacking = new ArrayList<>(open);
+    long next = Math.max(firstOffset(lacking), start);
     while (next < end) {
       long from = next;
       BatchCursor batch = RecordBatches.over(log.from(from));
       while (batch.next()) {
-        if (batch.baseOffset() < end
-            && batch.producerId() == open.producerId()
-            && batch.recordCount() > 0
-            && kind.test(batch)) {
-          return true;
+        if (batch.baseOffset() < end && batch.recordCount() > 0 && kind.test(batch)) {
+          lacking.removeIf(
+              each ->
+                  each.producerId() == batch.producerId()
+                      && each.transactionStartOffset() <= batch.lastOffset());
         }
         next = batch.nextOffset();
       }
       if (next <= from) {
         throw new IOException("one cluster delivers no records from offset " + from);
       }
+      next = Math.max(firstOffset(lacking), next);
     }
-    return false;
+    List<ActiveProducer> found = new ArrayList<>(open);
+    found.removeAll(lacking);
+    return found;
   }
 }
