@@ -79,8 +79,8 @@ public final class MirrorReads {
               for (EndedTransaction each : lost) {
                 boolean isAborted =
                     each.isAborted()
-                        || isAborted(
-                            aborted, each.producerId(), each.firstOffset(), each.firstOffset());
+                        || AbortedTransaction.anyContains(
+                            aborted, each.producerId(), each.firstOffset());
                 if (each.markerOffset() >= next
                     && each.markerOffset() <= last
                     && (isAborted || !open.contains(each.firstOffset()))) {
@@ -100,16 +100,6 @@ public final class MirrorReads {
             });
   }
 
-  private static boolean isAborted(
-      List<AbortedTransaction> aborted, long producerId, long first, long last) {
-    return aborted.stream()
-        .anyMatch(
-            each ->
-                each.producerId() == producerId
-                    && each.firstOffset() <= last
-                    && first <= each.lastOffset());
-  }
-
   private static LogSlice without(List<AbortedTransaction> aborted, ByteBuffer all, long end) {
     ByteBuffer kept = ByteBuffer.allocate(all.capacity());
     BatchCursor batch = RecordBatches.over(all);
@@ -117,7 +107,7 @@ public final class MirrorReads {
       boolean isAborted =
           batch.isTransactional()
               && !batch.isControl()
-              && isAborted(aborted, batch.producerId(), batch.baseOffset(), batch.lastOffset());
+              && AbortedTransaction.anyContains(aborted, batch.producerId(), batch.baseOffset());
       kept.put(
           isAborted
               ? BatchHeader.empty(

@@ -289,13 +289,8 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
   }
 
   private static boolean isAborted(ByteBuffer batches, int at, List<AbortedTransaction> aborted) {
-    long offset = BatchHeader.baseOffset(batches, at);
     return BatchHeader.isTransactional(batches, at)
-        && aborted.stream()
-            .anyMatch(
-                each ->
-                    each.producerId() == BatchHeader.producerId(batches, at)
-                        && each.firstOffset() <= offset
-                        && each.lastOffset() >= offset);
+        && AbortedTransaction.anyContains(
+            aborted, BatchHeader.producerId(batches, at), BatchHeader.baseOffset(batches, at));
   }
 }
