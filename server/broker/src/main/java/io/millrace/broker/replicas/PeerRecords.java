@@ -3,17 +3,17 @@ package io.millrace.broker.replicas;
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.cluster.peer.PeerConnections;
 import io.millrace.host.Clock;
-import io.millrace.host.Deadline;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.RecordData;
-import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.ListOffsetsRequest;
+import io.millrace.protocol.message.ListOffsetsResponse;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
@@ -23,10 +23,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,22 +37,21 @@ public final class PeerRecords implements OtherReplicas {
   /// The version with topic ids.
   private static final short FETCH_VERSION = 13;
 
+  private static final short LIST_OFFSETS_VERSION = 6;
   private static final int FETCH_BYTES = 1 << 20;
   private static final int DOWNLOAD_WAIT_MS = 1_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /// How long consumers wait for a replica that may have a record, but is unavailable. After that
-  /// the record counts as lost.
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  /// The replica id with which a follower tells its log end offset.
+  private static final int DEBUGGING_CONSUMER = -2;
+
+  private static final long LATEST = -1;
 
   private final Clock clock;
   private final int brokerId;
   private final ClusterMetadata metadata;
   private final PeerConnections peers;
   private final DirectoryAssignments assignments;
-
-  /// Until when to wait for unavailable replicas.
-  private final Map<TopicPartition, Deadline> waiting = new ConcurrentHashMap<>();
 
   public PeerRecords(
       Clock clock,
@@ -97,25 +94,51 @@ public final class PeerRecords implements OtherReplicas {
     all.remove(brokerId);
     boolean isUnknown = false;
     for (int id : all) {
-      Answer answer =
-          image.broker(id).filter(Broker::isActive).isPresent()
-              ? ask(id, log, missing)
-              : new Answer.Unknown();
+      boolean isActive = image.broker(id).filter(Broker::isActive).isPresent();
+      Answer answer = isActive ? ask(id, log, missing) : new Answer.Unknown();
       if (answer instanceof Answer.Batches
           || (answer instanceof Answer.None && complete.contains(id))) {
-        waiting.remove(log.partition());
         return answer;
       }
-      isUnknown |= answer instanceof Answer.Unknown;
+      isUnknown |=
+          answer instanceof Answer.Unknown
+              && !(isActive && complete.isEmpty() && endsBy(id, log, missing.from()));
     }
-    if (isUnknown) {
-      Deadline limit = waiting.computeIfAbsent(log.partition(), _ -> clock.deadlineIn(PATIENCE));
-      if (!complete.isEmpty() || !clock.isPast(limit)) {
-        return new Answer.Unknown();
-      }
+    if (!isUnknown) {
+      return new Answer.Nobody();
     }
-    waiting.remove(log.partition());
-    return new Answer.Nobody();
+    return complete.isEmpty() ? new Answer.Unlikely() : new Answer.Unknown();
+  }
+
+  /// Whether a replica has no records from `offset` on. A follower's response to a fetch does not
+  /// show that.
+  private boolean endsBy(int id, PartitionLog log, long offset) throws InterruptedException {
+    var partition =
+        ListOffsetsRequest.ListOffsetsPartition.builder()
+            .partitionIndex(log.partition().partition())
+            .timestamp(LATEST);
+    var topic =
+        ListOffsetsRequest.ListOffsetsTopic.builder()
+            .name(log.partition().topic())
+            .partitions(List.of(partition.build()));
+    var request =
+        ListOffsetsRequest.builder().replicaId(DEBUGGING_CONSUMER).topics(List.of(topic.build()));
+    try {
+      var response =
+          (ListOffsetsResponse)
+              peers.send(
+                  id,
+                  ApiKey.LIST_OFFSETS,
+                  LIST_OFFSETS_VERSION,
+                  request.build(),
+                  clock.deadlineIn(TIMEOUT));
+      return response.topics().stream()
+          .flatMap(each -> each.partitions().stream())
+          .anyMatch(each -> each.errorCode() == ErrorCode.NONE.code() && each.offset() <= offset);
+    } catch (IOException e) {
+      LOG.debug("Broker {} did not return the end of {}", id, log.partition(), e);
+      return false;
+    }
   }
 
   private Answer ask(int id, PartitionLog log, OffsetRange missing) throws InterruptedException {
@@ -158,7 +181,7 @@ public final class PeerRecords implements OtherReplicas {
       FetchResponse.PartitionData data, OffsetRange missing, boolean isTiered) {
     ErrorCode error = ErrorCode.forCode(data.errorCode());
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
-      return new Answer.None(); // It has deleted the records, or lags.
+      return new Answer.None(); // It has deleted the records.
     }
     if (error != ErrorCode.NONE || data.preferredReadReplica() >= 0) {
       return new Answer.Unknown();

@@ -1,6 +1,5 @@
 package io.millrace.storage.repair;
 
-import io.millrace.host.Backoff;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.health.DamageReports;
@@ -8,7 +7,6 @@ import io.millrace.storage.log.LogHome;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.LogSegments;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,17 +19,13 @@ import org.slf4j.LoggerFactory;
 public final class LogRepairs {
   private static final Logger LOG = LoggerFactory.getLogger(LogRepairs.class);
 
-  private static final Backoff.Pauses PAUSES =
-      new Backoff.Pauses(Duration.ofSeconds(2), Duration.ofSeconds(512));
-
   /// After this many failed attempts, another replica may take over.
   private static final int ATTEMPTS_BEFORE_HANDOVER = 3;
 
   private final LogHome home;
   private final Function<TopicPartition, Optional<PartitionLog>> logs;
 
-  /// The number of failed repair attempts per location.
-  private final Map<DamageReports.Location, Integer> failures = new HashMap<>();
+  private final Map<DamageReports.Location, RepairAttempts> unrepaired = new HashMap<>();
 
   private Tasks.@Nullable Task task;
 
@@ -56,16 +50,17 @@ public final class LogRepairs {
     DamageReports.Location place = home.damages().take();
     while (place != null && !home.failure().hasHappened()) {
       Optional<PartitionLog> log = logs.apply(place.partition());
-      if (log.isEmpty() || tryRepair(log.get(), place, others)) {
-        failures.remove(place);
+      RepairAttempts attempts =
+          unrepaired.computeIfAbsent(place, _ -> new RepairAttempts(home.host().clock(), others));
+      if (log.isEmpty() || tryRepair(log.get(), place, attempts)) {
+        unrepaired.remove(place);
       } else {
-        int before = failures.merge(place, 1, Integer::sum) - 1;
-        if (before >= ATTEMPTS_BEFORE_HANDOVER) {
+        if (attempts.failures() >= ATTEMPTS_BEFORE_HANDOVER) {
           LogSegments segments = log.get().view().segments();
           long lostFrom = segments.get(segments.indexOf(place.offset())).baseOffset();
-          others.handOver(log.get(), lostFrom);
+          attempts.handOver(log.get(), lostFrom);
         }
-        home.damages().addLater(place, PAUSES.after(before + 1));
+        home.damages().addLater(place, attempts.noteFailure());
       }
       place = home.damages().take();
     }

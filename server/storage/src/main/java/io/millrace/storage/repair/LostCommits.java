@@ -7,7 +7,6 @@ import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.Segment;
-import io.millrace.storage.segment.SegmentSalvage;
 import io.millrace.storage.segment.SegmentScanner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,7 +30,7 @@ final class LostCommits {
   record Commit(EndMarker marker, long after, long before) {}
 
   private final PartitionLog log;
-  private final Segment damaged;
+  private final Segment repaired;
   private final long logEnd;
   private final Map<Long, Long> openFrom = new HashMap<>();
 
@@ -43,9 +42,10 @@ final class LostCommits {
 
   private final List<Commit> lost = new ArrayList<>();
 
-  LostCommits(PartitionLog log, Segment damaged) throws IOException {
+  /// @param repaired has all batches that are left of the segment, those of other replicas too
+  LostCommits(PartitionLog log, Segment repaired) throws IOException {
     this.log = log;
-    this.damaged = damaged;
+    this.repaired = repaired;
     // In this order, a transaction that is aborted meanwhile does not look committed.
     logEnd = log.logEndOffset();
     for (ActiveProducer each : log.activeProducers()) {
@@ -53,30 +53,23 @@ final class LostCommits {
         openFrom.put(each.producerId(), each.transactionStartOffset());
       }
     }
-    for (AbortedTransaction each : log.localAbortedTransactions(damaged.baseOffset(), logEnd)) {
+    for (AbortedTransaction each : log.localAbortedTransactions(repaired.baseOffset(), logEnd)) {
       aborted
           .computeIfAbsent(each.producerId(), _ -> new TreeMap<>())
           .merge(each.firstOffset(), each.lastOffset(), Math::max);
     }
   }
 
-  /// @param scanner reads the damaged segment
-  List<Commit> find(SegmentScanner scanner, List<SegmentSalvage.Part> readable) throws IOException {
+  List<Commit> find() throws IOException {
     awaitEarlierTransactions();
-    for (SegmentSalvage.Part part : readable) {
-      var _ =
-          scanner.scan(
-              part.from(),
-              part.to(),
-              part.firstOffset(),
-              false,
-              (window, at, _, _) -> {
-                visit(window, at).ifPresent(this::await);
-                return true;
-              });
-    }
+    scan(
+        repaired,
+        (window, at, _, _) -> {
+          visit(window, at).ifPresent(this::await);
+          return true;
+        });
     for (Segment later : log.view().segments().toList()) {
-      if (later.baseOffset() > damaged.baseOffset() && !awaited.isEmpty()) {
+      if (later.baseOffset() > repaired.baseOffset() && !awaited.isEmpty()) {
         scan(
             later,
             (window, at, _, _) -> {
@@ -90,9 +83,9 @@ final class LostCommits {
   }
 
   private void awaitEarlierTransactions() throws IOException {
-    for (ActiveProducer each : log.reshaping().replayProducersTo(damaged.baseOffset()).active()) {
+    for (ActiveProducer each : log.reshaping().replayProducersTo(repaired.baseOffset()).active()) {
       if (each.transactionStartOffset() >= 0 && hasKnownOutcome(each)) {
-        commitAfter(each.producerId(), each.epoch(), damaged.baseOffset() - 1)
+        commitAfter(each.producerId(), each.epoch(), repaired.baseOffset() - 1)
             .ifPresent(this::await);
       }
     }
@@ -105,7 +98,7 @@ final class LostCommits {
         new AtomicBoolean(start < log.logStartOffset() && !log.config().retention().isCompacting());
     for (Segment earlier : log.view().segments().toList()) {
       if (!isKnown.get()
-          && earlier.baseOffset() < damaged.baseOffset()
+          && earlier.baseOffset() < repaired.baseOffset()
           && earlier.nextOffset(earlier.end()) > start) {
         scan(
             earlier,

@@ -12,31 +12,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Writes the markers again that were among the lost offsets of a segment. Without its marker, a
 /// transaction would share the outcome of the producer's next one.
 final class LostMarkers {
-  private static final Logger LOG = LoggerFactory.getLogger(LostMarkers.class);
 
   private final PartitionLog log;
   private final List<AbortedTransaction> aborted;
-  private final Search search;
 
-  /// The commit markers that have no offset yet. Null until offsets are lost.
-  private @Nullable List<LostCommits.Commit> commits;
-
-  interface Search {
-    List<LostCommits.Commit> run() throws IOException;
-  }
+  /// The commit markers that have no offset yet.
+  private final List<LostCommits.Commit> commits;
 
   /// @param aborted the entries of the segment's transaction index
-  LostMarkers(PartitionLog log, List<AbortedTransaction> aborted, Search search) {
+  LostMarkers(
+      PartitionLog log, List<AbortedTransaction> aborted, List<LostCommits.Commit> commits) {
     this.log = log;
-    this.aborted = aborted;
-    this.search = search;
+    this.aborted = List.copyOf(aborted);
+    this.commits = new ArrayList<>(commits);
+  }
+
+  static LostMarkers none(PartitionLog log) {
+    return new LostMarkers(log, List.of(), List.of());
+  }
+
+  boolean isEmpty() {
+    return aborted.isEmpty() && commits.isEmpty();
   }
 
   void write(CompactedSegment target, OffsetRange lost) throws IOException {
@@ -49,7 +49,7 @@ final class LostMarkers {
     }
     // A commit has to precede a lost abort of its producer, so those come first.
     List<LostCommits.Commit> due =
-        commits().stream()
+        commits.stream()
             .filter(each -> each.after() < from && each.before() >= lost.to())
             .sorted(Comparator.comparingLong(this::boundOf))
             .toList();
@@ -60,7 +60,7 @@ final class LostMarkers {
       }
       if (offset < lost.to()) {
         markers.put(offset, each.marker());
-        commits().remove(each);
+        commits.remove(each);
       }
     }
     for (Map.Entry<Long, EndMarker> each : markers.entrySet()) {
@@ -74,21 +74,6 @@ final class LostMarkers {
         .mapToLong(AbortedTransaction::firstOffset)
         .filter(first -> first > commit.after())
         .reduce(commit.before(), Math::min);
-  }
-
-  private List<LostCommits.Commit> commits() {
-    if (commits == null) {
-      try {
-        commits = new ArrayList<>(search.run());
-      } catch (IOException e) {
-        LOG.warn(
-            "{} cannot tell whether it has lost commit markers: {}",
-            log.partition(),
-            e.getMessage());
-        commits = new ArrayList<>();
-      }
-    }
-    return commits;
   }
 
   /// The index lacks the epochs. The present ones fence no less than the old ones.

@@ -20,6 +20,9 @@ public interface OtherReplicas {
 
     /// A replica may have them, but is not available now.
     record Unknown() implements Answer {}
+
+    /// Only a replica that is out of sync may have them, and it is not available now.
+    record Unlikely() implements Answer {}
   }
 
   /// The implementation for a partition that has no other replica.

@@ -128,18 +128,26 @@ final class SegmentRepair {
 
   private boolean replace(Segment damaged, long endOffset)
       throws IOException, InterruptedException {
-    int interval = log.config().segments().indexIntervalBytes();
-    CompactedSegment target = new CompactedSegment(disk, path, List.of(damaged), interval);
+    CompactedSegment target = newTarget(damaged);
     SegmentSwap swap = new SegmentSwap(log);
     boolean isDone = false;
     try {
-      target.drop();
-      readAborted(damaged);
-      if (!fill(target, damaged, endOffset)) {
+      if (!fill(target, damaged, endOffset, LostMarkers.none(log))) {
         return false;
       }
-      aborted.forEach(target::add);
-      isDone = run(swap, damaged, target.finish().orElseThrow());
+      Segment repaired = finish(target);
+      LostMarkers markers = lost.isEmpty() ? LostMarkers.none(log) : findMarkers(repaired);
+      if (!markers.isEmpty()) {
+        // The markers belong between the batches, but only all batches show which ones are lost.
+        List<OffsetRange> lostBefore = List.copyOf(lost);
+        target.discard();
+        target = newTarget(damaged);
+        if (!fill(target, damaged, endOffset, markers) || !lost.equals(lostBefore)) {
+          return false;
+        }
+        repaired = finish(target);
+      }
+      isDone = run(swap, damaged, repaired);
       return isDone;
     } finally {
       if (!isDone && !swap.hasBegun()) {
@@ -148,25 +156,45 @@ final class SegmentRepair {
     }
   }
 
+  private CompactedSegment newTarget(Segment damaged) {
+    return new CompactedSegment(
+        disk, path, List.of(damaged), log.config().segments().indexIntervalBytes());
+  }
+
+  private Segment finish(CompactedSegment target) throws IOException {
+    aborted.forEach(target::add);
+    return target.finish().orElseThrow();
+  }
+
+  private LostMarkers findMarkers(Segment repaired) {
+    List<LostCommits.Commit> commits = List.of();
+    try {
+      if (replay == null) {
+        commits = new LostCommits(log, repaired).find();
+      }
+    } catch (IOException e) {
+      LOG.warn(
+          "{} cannot tell whether it has lost commit markers: {}", log.partition(), e.getMessage());
+    }
+    return new LostMarkers(log, aborted, commits);
+  }
+
   /// Writes all obtainable batches. Returns false if other replicas may have more, but are not
   /// available now.
-  private boolean fill(CompactedSegment target, Segment damaged, long endOffset)
+  private boolean fill(
+      CompactedSegment target, Segment damaged, long endOffset, LostMarkers markers)
       throws IOException, InterruptedException {
+    copied.clear();
+    lost.clear();
+    target.drop();
+    readAborted(damaged);
     Disk.File file = damaged.file().acquire();
     try {
       Disk.File patchy = new PartlyReadableFile(file);
       int size = damaged.sizeInBytes();
       SegmentSalvage readable =
           SegmentSalvage.of(scanner(patchy, damaged, size), size, damaged.baseOffset());
-      LostMarkers markers =
-          new LostMarkers(
-              log,
-              aborted,
-              () ->
-                  replay != null
-                      ? List.of()
-                      : new LostCommits(log, damaged)
-                          .find(scanner(patchy, damaged, size), readable.parts()));
+
       List<OffsetRange> missing = new ArrayList<>(readable.missing());
       if (readable.isEndMissing()) {
         missing.add(new OffsetRange(readable.endOffset(), endOffset));
@@ -271,7 +299,7 @@ final class SegmentRepair {
           markers.write(target, rest);
           next = missing.to();
         }
-        case OtherReplicas.Answer.Unknown _ -> {
+        case OtherReplicas.Answer.Unknown _, OtherReplicas.Answer.Unlikely _ -> {
           return false;
         }
       }
@@ -299,6 +327,8 @@ final class SegmentRepair {
 
   /// The transaction index is a separate file, and may be intact.
   private void readAborted(Segment damaged) throws IOException {
+    aborted.clear();
+    replay = null;
     try {
       TransactionIndex index = damaged.transactionIndex();
       for (int i = 0; i < index.file().count(); i++) {

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Damage to the segments of a log in use.
 final class SegmentRepairTest {
@@ -347,7 +348,26 @@ final class SegmentRepairTest {
   }
 
   @Test
-  void aRepairRebuildsADamagedTransactionIndex() throws Exception {
+  void aLostCommitOfAnExpiredProducerIsWrittenAgain() throws Exception {
+    Fixture.appendInTransaction(log, 7, 2, 0, 1);
+    log.reshaping().roll(1);
+    long marker = Fixture.end(log, 7, 2, true).lastOffset();
+    reopen();
+    assertThat(log.expireProducers(Long.MAX_VALUE, 0)).isOne();
+    try (Disk.File file =
+        host.disk()
+            .open(Fixture.logFile(temporary.resolve("data"), marker), Disk.OpenMode.EXISTING)) {
+      file.write(ByteBuffer.wrap(new byte[] {99}), 30);
+    }
+
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(marker)).isTrue();
+
+    assertThat(outcomes()).containsExactly(Map.entry(marker - 1, "commit: true"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRepairRebuildsADamagedTransactionIndex(boolean isDeleted) throws Exception {
     Fixture.appendInTransaction(log, 7, 2, 0, 1);
     long marker = Fixture.end(log, 7, 2, false).lastOffset();
     Fixture.appendInTransaction(log, 7, 2, 1, 1);
@@ -359,6 +379,9 @@ final class SegmentRepairTest {
           host.disk().open(Fixture.file(data, base, ending), Disk.OpenMode.EXISTING)) {
         file.write(ByteBuffer.wrap(new byte[] {99}), file.size() - 2);
       }
+    }
+    if (isDeleted) {
+      Files.delete(Fixture.file(data, base, LogNames.TRANSACTION_INDEX));
     }
     assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(base)).isTrue();
     assertThat(log.localAbortedTransactions(0, log.logEndOffset()))
