@@ -17,6 +17,7 @@ import java.util.Optional;
 ///   committed records
 /// @param preferredReadReplica the broker from which the consumer should continue reading
 ///   (KIP-392), -1 for this one
+/// @param lostOffset for a follower, where [LeaderGaps] begin to be losses; otherwise -1
 public record FetchedPartition(
     PartitionKey key,
     ErrorCode error,
@@ -25,7 +26,8 @@ public record FetchedPartition(
     RecordData records,
     boolean isCut,
     List<AbortedTransaction> aborted,
-    int preferredReadReplica) {
+    int preferredReadReplica,
+    long lostOffset) {
   static final int NO_REPLICA = -1;
 
   /// The offsets of a partition that are reported to a client. They are -1 if an error leaves them
@@ -62,7 +64,8 @@ public record FetchedPartition(
         RecordData.EMPTY,
         false,
         List.of(),
-        NO_REPLICA);
+        NO_REPLICA,
+        -1);
   }
 
   /// The result for a consumer that should read from another broker.
@@ -79,7 +82,8 @@ public record FetchedPartition(
         RecordData.EMPTY,
         false,
         List.of(),
-        preferredReadReplica);
+        preferredReadReplica,
+        -1);
   }
 
   /// Whether the result is sent immediately: an error, a divergence, or a preferred read replica.

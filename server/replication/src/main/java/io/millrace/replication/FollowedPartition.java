@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +38,8 @@ import org.slf4j.LoggerFactory;
 /// It never truncates below its own high watermark, unless the controller has recorded an unclean
 /// election. Instead it keeps its records and stops following. Its high watermark may lag the
 /// leader's, so records truncated above it are kept in a file beside the log.
+///
+/// A replica that is out of sync also sets aside and copies again what [LeaderGaps] names.
 ///
 /// [#take] and [#close] are mutually exclusive: nothing from the leader is written once the role
 /// has ended.
@@ -66,6 +69,9 @@ public final class FollowedPartition implements HostedPartition {
   // Used by the fetcher only.
   private int catchUpBytes = 32 << 10;
   private long lastLag = Long.MAX_VALUE;
+
+  @GuardedBy("lock")
+  private final LeaderGaps gaps;
 
   /// How often this role has waited for the store although the leader had the records.
   @GuardedBy("lock")
@@ -98,6 +104,7 @@ public final class FollowedPartition implements HostedPartition {
   public FollowedPartition(Replica replica, PartitionRegistration registration) {
     this.replica = replica;
     this.log = replica.log();
+    this.gaps = new LeaderGaps(log);
     this.leader = registration.leader();
     this.leaderEpoch = registration.leaderEpoch();
 
@@ -290,6 +297,10 @@ public final class FollowedPartition implements HostedPartition {
     }
     boolean isAdmitted = isAdmitted(answer.records());
     if (isAdmitted) {
+      OptionalLong openFrom = gaps.truncationFor(answer);
+      if (openFrom.isPresent()) {
+        return copyAgain(openFrom.getAsLong());
+      }
       append(answer.records(), answer.logStartOffset(), flushes);
       awaited = null;
     }
@@ -299,6 +310,20 @@ public final class FollowedPartition implements HostedPartition {
     }
     replica.raise(Math.min(answer.highWatermark(), log.logEndOffset()));
     return isAdmitted ? Progress.CONTINUE : Progress.RETRY;
+  }
+
+  @GuardedBy("lock")
+  private Progress copyAgain(long offset) throws IOException {
+    Optional<Path> kept = log.keepAside(offset);
+    LOG.warn(
+        "{} has an open transaction whose marker its leader, broker {}, may have lost. Offsets {} to {} are copied again{}",
+        name(),
+        leader,
+        offset,
+        log.logEndOffset() - 1,
+        kept.map(file -> ", and kept as they were in " + file).orElse(""));
+    replica.truncateTo(offset);
+    return Progress.CONTINUE;
   }
 
   /// Whether this log has uncommitted records that the leader cannot compare with its own, because

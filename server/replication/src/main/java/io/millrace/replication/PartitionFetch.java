@@ -327,6 +327,10 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       }
       return idle;
     }
+    long lostOffset =
+        session.reader().isReplica() && position.fetchOffset() < offsets.highWatermark()
+            ? LeaderGaps.lostOffset(current.log(), position.fetchOffset())
+            : -1;
     Read<Content> read =
         divergence.isEmpty() && release.isNever()
             ? readRecords(current, limits, end, maxBytes, atLeastOneBatch)
@@ -349,7 +353,8 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
         content.records,
         content.isCut,
         content.aborted,
-        FetchedPartition.NO_REPLICA);
+        FetchedPartition.NO_REPLICA,
+        lostOffset);
   }
 
   private record Content(RecordData records, boolean isCut, List<AbortedTransaction> aborted) {

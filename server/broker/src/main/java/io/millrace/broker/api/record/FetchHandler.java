@@ -236,7 +236,8 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         RecordData.EMPTY,
         true,
         List.of(),
-        fetched.preferredReadReplica());
+        fetched.preferredReadReplica(),
+        fetched.lostOffset());
   }
 
   private static FetchResponse response(int sessionId, List<FetchedPartition> fetched) {
@@ -274,6 +275,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             .lastStableOffset(fetched.offsets().lastStable())
             .logStartOffset(fetched.offsets().logStart())
             .preferredReadReplica(fetched.preferredReadReplica())
+            .lostOffset(fetched.lostOffset())
             .records(fetched.records());
     if (!fetched.aborted().isEmpty()) {
       data.abortedTransactions(aborted(fetched.aborted()));

@@ -1,0 +1,85 @@
+package io.millrace.replication;
+
+import io.millrace.protocol.RecordData;
+import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.segment.EndMarker;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/// Keeps a lagging follower from carrying an open transaction across offsets that its leader has
+/// lost.
+///
+/// The marker may be among them. The leader's replacement fits only the leader's log: it may be at
+/// an offset that the follower has passed, or be left out because the leader has none of the
+/// records. So the follower copies such a transaction again.
+final class LeaderGaps {
+  private final PartitionLog log;
+
+  /// The records from here on were copied while catching up, and have the leader's gaps.
+  private long copiedFrom = Long.MAX_VALUE;
+
+  LeaderGaps(PartitionLog log) {
+    this.log = log;
+  }
+
+  /// The first lost offset of a leader's compacted log from `fetchOffset` on, or -1. In other logs,
+  /// a follower takes every gap for a loss.
+  static long lostOffset(PartitionLog leader, long fetchOffset) throws IOException {
+    if (!leader.config().retention().isCompacting()) {
+      return -1;
+    }
+    return leader.damage().lostOffsets().stream()
+        .filter(range -> range.to() > fetchOffset)
+        .mapToLong(range -> Math.max(range.from(), fetchOffset))
+        .min()
+        .orElse(-1);
+  }
+
+  /// Returns where to truncate the log instead of appending a response. A replica that has all
+  /// committed records never does: it may be elected.
+  OptionalLong truncationFor(FetchResponse.PartitionData response) {
+    long end = log.logEndOffset();
+    boolean isBehind = end < response.highWatermark();
+    copiedFrom = isBehind ? Math.min(copiedFrom, end) : Long.MAX_VALUE;
+    if (!isBehind
+        || log.firstUnstableOffset() >= copiedFrom
+        || !(response.records() instanceof RecordData.Buffer(ByteBuffer batches))) {
+      return OptionalLong.empty();
+    }
+    long start =
+        Math.max(
+            firstOpenAtLoss(batches, response.lostOffset()),
+            Math.max(log.logStartOffset(), response.logStartOffset()));
+    return start < copiedFrom ? OptionalLong.of(start) : OptionalLong.empty();
+  }
+
+  /// Where the oldest transaction begins that is still open at the first loss among `batches`.
+  private long firstOpenAtLoss(ByteBuffer batches, long lostOffset) {
+    boolean isCompacted = log.config().retention().isCompacting();
+    Set<Long> ended = new HashSet<>();
+    long next = log.logEndOffset();
+    for (BatchCursor batch = RecordBatches.over(batches); batch.next(); next = batch.nextOffset()) {
+      boolean isGap = batch.baseOffset() > next || batch.recordCount() == 0;
+      boolean mayBeLoss = !isCompacted || (lostOffset >= 0 && lostOffset < batch.nextOffset());
+      if ((isGap && mayBeLoss) || EndMarker.isReplacement(batch)) {
+        return log.activeProducers().stream()
+            .filter(each -> !ended.contains(each.producerId()))
+            .mapToLong(ActiveProducer::transactionStartOffset)
+            .filter(start -> start >= 0)
+            .min()
+            .orElse(Long.MAX_VALUE);
+      }
+      if (batch.isControl()) {
+        ended.add(batch.producerId());
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+}
