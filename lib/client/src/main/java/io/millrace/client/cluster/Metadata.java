@@ -28,7 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -88,6 +87,11 @@ public final class Metadata implements Closeable {
   /// epoch. A lagging broker still reports them. A topic that was undeleted has a higher epoch.
   @GuardedBy("lock")
   private final LinkedHashMap<Uuid, Integer> deleted = new LinkedHashMap<>();
+
+  /// The last metadata of the topics in use that have left the view. Records may still be queued
+  /// for them.
+  @GuardedBy("lock")
+  private final Map<String, TopicView> missing = new TreeMap<>();
 
   @GuardedBy("lock")
   private boolean isNeeded = true;
@@ -369,9 +373,10 @@ public final class Metadata implements Closeable {
   private void forget(String topic, Predicate<Uuid> isGone) {
     lock.lock();
     try {
-      Uuid cached = view.topicId(topic);
-      if (!cached.isZero() && isGone.test(cached)) {
-        deleted.put(cached, highestEpoch(Objects.requireNonNull(view.topics().get(topic))));
+      TopicView cached =
+          view.topics().containsKey(topic) ? view.topics().get(topic) : missing.get(topic);
+      if (cached != null && !cached.id().isZero() && isGone.test(cached.id())) {
+        deleted.put(cached.id(), highestEpoch(cached));
         view = view.without(topic);
         if (deleted.size() > MAX_DELETED) {
           deleted.pollFirstEntry();
@@ -685,9 +690,14 @@ public final class Metadata implements Closeable {
     }
     lastFailure = null;
     news.topics().keySet().forEach(topicErrors::remove);
+    news.topics().keySet().forEach(missing::remove);
     for (var entry : failed.entrySet()) {
       note(entry.getKey(), entry.getValue(), witness, news.nodes().size());
       if (entry.getValue() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+        TopicView last = merged.topics().get(entry.getKey());
+        if (last != null) {
+          missing.put(entry.getKey(), last);
+        }
         merged = merged.without(entry.getKey());
       }
     }
@@ -706,6 +716,7 @@ public final class Metadata implements Closeable {
     } else if (problem.isFinal()
         && host.clock().isPast(wanted.getOrDefault(topic, problem.until()))) {
       wanted.remove(topic);
+      missing.remove(topic);
       begun.remove(topic);
     }
     problem.confirm(witness, isMinority(nodes) ? settings.bootstrap().size() : nodes, host.clock());

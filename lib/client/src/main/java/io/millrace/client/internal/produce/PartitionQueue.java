@@ -508,7 +508,14 @@ final class PartitionQueue {
   private void fail(Batch batch, ClientException reason, List<Runnable> news) {
     needsNewEpoch |= batch.sequence != Batch.NO_SEQUENCE;
     hasGap |= batch.sequence != Batch.NO_SEQUENCE && !batch.mayBeStored;
-    ClientException told = identity.failed(reason);
+    // A refusal promises that the record is not stored. A deleted topic may be undeleted with it.
+    boolean isUndecided =
+        batch.mayBeStored
+            && reason instanceof ClientException.Refused
+            && identity.transactionalId() == null;
+    ClientException told =
+        identity.failed(
+            isUndecided ? undecided("refuses the repeated batch: " + reason.getMessage()) : reason);
     news.add(() -> finish(batch, () -> batch.fail(told)));
   }
 
@@ -569,7 +576,10 @@ final class PartitionQueue {
       if (reason == null) {
         return news;
       }
-      returned.forEach(each -> fail(each.batch, reason, news));
+      for (Returned each : returned) {
+        each.batch.mayBeStored |= each.outcome.isUnknown();
+        fail(each.batch, reason, news);
+      }
       queued.forEach(batch -> fail(batch, reason, news));
       returned.clear();
       queued.clear();

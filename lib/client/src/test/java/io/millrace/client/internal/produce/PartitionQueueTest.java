@@ -110,6 +110,19 @@ final class PartitionQueueTest {
     assertThat(receipts).allMatch(CompletableFuture::isCompletedExceptionally);
   }
 
+  @Test
+  void aRecordThatMayBeStoredIsNotReportedAsRefused() {
+    queue.moveTo(this);
+    CompletableFuture<Receipt> receipt = new CompletableFuture<>();
+    queue.append(RECORD, receipt);
+    queue.returned(next(queue).batch(), Outcome.lost("the connection was cut"), false);
+    queue.close(
+        new ClientException.Refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "it was deleted"));
+    assertThat(receipt.exceptionNow())
+        .isInstanceOf(ClientException.TimedOut.class)
+        .hasMessageContainingAll("may or may not be stored", "it was deleted");
+  }
+
   /// Puts two batches in flight, after one that was stored.
   private List<Batch> sendTwo(PartitionQueue to) {
     to.moveTo(this);
