@@ -5,7 +5,6 @@ import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.transaction.TransactionFollowUps;
 import io.millrace.host.Clock;
-import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Deletion;
 import io.millrace.metadata.ImageDelta;
@@ -16,8 +15,10 @@ import io.millrace.protocol.message.AlterTrashRequest;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -31,21 +32,28 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
   private final TrashChannel controller;
   private final Clock clock;
 
-  /// The topics whose deletion this broker has just seen. For those, no wall clock is trusted.
-  private final Map<Uuid, Deadline> recent = new ConcurrentHashMap<>();
+  private final long startNanos;
+
+  /// When this broker saw each deletion, by its monotonic clock.
+  private final Map<Uuid, Long> seenNanos = new ConcurrentHashMap<>();
 
   public DeletedTopicMarkers(ClusterMetadata metadata, TrashChannel controller, Clock clock) {
 
     this.metadata = metadata;
     this.controller = controller;
     this.clock = clock;
+    this.startNanos = clock.nanos();
   }
 
   void noteDeletions(ImageDelta delta) {
     if (!delta.deletedTopics().isEmpty()) {
-      recent.values().removeIf(clock::isPast);
-      Deadline end = clock.deadlineIn(Duration.ofMillis(CLOCK_SKEW_MS));
-      delta.deletedTopics().forEach(topic -> recent.put(topic.id(), end));
+      Set<Uuid> kept = new HashSet<>();
+      delta.after().topics().trash().oldestFirst().forEach(topic -> kept.add(topic.id()));
+      seenNanos
+          .entrySet()
+          .removeIf(
+              each -> !kept.contains(each.getKey()) && ageMs(each.getValue()) > CLOCK_SKEW_MS);
+      delta.deletedTopics().forEach(topic -> seenNanos.put(topic.id(), clock.nanos()));
     }
   }
 
@@ -75,13 +83,20 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
     return errors;
   }
 
-  /// Spares the controller the transactions of a later topic with the same name. A start in the
-  /// future shows that a clock was set back, and proves nothing.
+  /// Spares the controller the transactions of a later topic with the same name. The time of the
+  /// deletion may come from a wrong clock, so the transaction must also be younger than this
+  /// broker's knowledge of it. A start in the future proves nothing.
   private boolean beganAfter(TransactionFollowUps.Ending ending, Deletion deletion) {
-    Deadline end = recent.get(deletion.key().topicId());
-    return (end == null || clock.isPast(end))
-        && ending.startMs() > deletion.deletedMs() + CLOCK_SKEW_MS
-        && ending.startMs() <= clock.wallMs();
+    Long seen = seenNanos.get(deletion.key().topicId());
+    long knownMs = seen == null ? ageMs(startNanos) : ageMs(seen) - CLOCK_SKEW_MS;
+    long openMs = clock.wallMs() - ending.startMs();
+    return openMs >= 0
+        && openMs < knownMs
+        && ending.startMs() > deletion.deletedMs() + CLOCK_SKEW_MS;
+  }
+
+  private long ageMs(long nanos) {
+    return Duration.ofNanos(clock.nanos() - nanos).toMillis();
   }
 
   /// Returns a retriable error unless the outcome is safe for all topics that had this name.

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.millrace.broker.fixture.ClientWire;
 import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.ProductClients;
+import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
 import io.millrace.client.Client;
 import io.millrace.client.Transactions;
@@ -384,24 +385,32 @@ final class UndeleteTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aCommitReachesATopicThatWasDeletedAfterTheClockWasSetBack(boolean hasSuccessor) {
-    try (ClusterFixture scenario = new ClusterFixture(1)) {
+  @CsvSource({"false, false, 0", "true, false, 0", "true, true, 0", "true, false, 11"})
+  void aCommitReachesATopicThatWasDeletedAfterTheClockWasSetBack(
+      boolean hasSuccessor, boolean restarts, int openMinutes) {
+    try (ClusterFixture scenario = new ClusterFixture(2)) {
+      List<SimulatedCluster.Node> nodes = scenario.cluster.nodes();
       run(
           scenario,
           (client, topics) -> {
             fill(client, "a", 1, "before");
-            try (Transactions transactions = client.transactions("writer");
+            try (Transactions transactions = client.transactions("writer", Duration.ofMinutes(15));
                 Client operator = scenario.connect()) {
               Transactions.Work work =
                   transaction -> {
                     transaction.send(client.topic("a"), "key", "open").join();
-                    scenario.cluster.node(1).host().jumpWallClock(Duration.ofMinutes(-30));
+                    nodes.forEach(node -> node.host().jumpWallClock(Duration.ofMinutes(-30)));
                     operator.admin().topics().delete("a");
                     if (hasSuccessor) {
                       fill(operator, "a", 1, "other");
-                      scenario.cluster.node(1).host().jumpWallClock(Duration.ofMinutes(30));
+                      nodes.forEach(node -> node.host().jumpWallClock(Duration.ofMinutes(30)));
                     }
+                    if (restarts) {
+                      nodes.forEach(SimulatedCluster.Node::kill);
+                      nodes.forEach(SimulatedCluster.Node::restart);
+                      scenario.await("the restart", scenario.cluster::isWhole);
+                    }
+                    scenario.sleep(Duration.ofMinutes(openMinutes));
                   };
               assertThat(catchThrowable(() -> transactions.run(work))).isNull();
             }
@@ -409,6 +418,23 @@ final class UndeleteTest {
             topics.undelete("a", "c");
             scenario.sleep(Duration.ofSeconds(1));
             assertThat(read(client, "c")).containsExactly("before", "open");
+          });
+    }
+  }
+
+  @Test
+  void aClientWritesToTheTopicThatItCreatesAfterItHasMissedTheOldOne() {
+    try (ClusterFixture scenario = new ClusterFixture(1)) {
+      scenario.run(
+          client -> {
+            fill(client, "a", 1, "old");
+            try (Client operator = scenario.connect()) {
+              operator.admin().topics().delete("a");
+            }
+            var _ = client.topic("a").post("key", "late");
+            scenario.sleep(Duration.ofMillis(500));
+            fill(client, "a", 1, "new");
+            assertThat(read(client, "a")).containsExactly("new");
           });
     }
   }
