@@ -13,6 +13,7 @@ import io.millrace.storage.log.CompactionHolds;
 import io.millrace.tiering.bucket.StoreFailure;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,10 @@ final class Rewrites {
   private final UploadContext context;
   private final Losses losses;
   private final Map<LedPartition, State> states = new WeakHashMap<>();
+
+  /// The extents whose download was damaged, and from when a further one confirms that.
+  private final Map<Extent, Deadline> suspects = new HashMap<>();
+
   private Set<StoredObject> toEmpty = Set.of();
   private Deadline nextSurvey;
   private Deadline deletedPausedUntil;
@@ -63,6 +68,8 @@ final class Rewrites {
       toEmpty.removeIf(each -> each.seenOffset() >= purged && nowMs - each.createdMs() < ageMs);
       nextSurvey = context.clock().deadlineIn(Duration.ofMillis(ageMs / 24));
       surveyedPurge = purged;
+      long dayAgo = context.clock().nanos() - Duration.ofDays(1).toNanos();
+      suspects.values().removeIf(each -> each.hasPassed(dayAgo));
     }
   }
 
@@ -122,6 +129,15 @@ final class Rewrites {
     }
     stateOf(led).pausedUntil = context.clock().deadlineIn(PAUSE_AFTER_FAILURE);
     return false;
+  }
+
+  /// Notes a damaged download. Returns whether there was one before the last pause too. A cache in
+  /// front of the store may repeat a wrong byte for a while.
+  boolean confirmDamage(Extent extent) {
+    return context
+        .clock()
+        .isPast(
+            suspects.computeIfAbsent(extent, _ -> context.clock().deadlineIn(PAUSE_AFTER_FAILURE)));
   }
 
   private State stateOf(LedPartition led) {

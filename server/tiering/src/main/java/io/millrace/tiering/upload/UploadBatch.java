@@ -29,6 +29,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,7 @@ final class UploadBatch implements AutoCloseable {
 
   private final UploadContext context;
   private final Reports reports;
+  private final Predicate<Extent> confirmsDamage;
   private final Parts parts;
   private final Window window;
   private final long commitBytes;
@@ -67,10 +69,17 @@ final class UploadBatch implements AutoCloseable {
       @Nullable ExtentIndex index,
       ObjectWriter object) {}
 
-  UploadBatch(UploadContext context, Reports reports, Pace pace, Window window)
+  /// @param confirmsDamage notes a damaged download, and tells whether the damage is permanent
+  UploadBatch(
+      UploadContext context,
+      Reports reports,
+      Pace pace,
+      Window window,
+      Predicate<Extent> confirmsDamage)
       throws StoreFailure {
     this.context = context;
     this.reports = reports;
+    this.confirmsDamage = confirmsDamage;
     this.parts = new Parts(context.host(), context.buckets().own(), pace, window);
     this.window = window;
     this.commitBytes = Math.min(FULL_BYTES, window.commitBytes());
@@ -161,6 +170,9 @@ final class UploadBatch implements AutoCloseable {
       context.downloads().reader().copy(extent, object);
       return true;
     } catch (Damage e) {
+      if (!confirmsDamage.test(extent)) {
+        throw e;
+      }
       LOG.warn("An extent is moved as it is: {}", e.getMessage());
       return false;
     }

@@ -68,7 +68,8 @@ final class Uploader {
 
   /// Moves extents of deleted topics, as far as they fit into one batch.
   void moveDeleted() throws IOException, InterruptedException {
-    try (UploadBatch batch = new UploadBatch(context, reports, pace, window)) {
+    try (UploadBatch batch =
+        new UploadBatch(context, reports, pace, window, rewrites::confirmDamage)) {
       rewrites.moveDeleted(batch);
       reports.commit(batch.finish());
     }
@@ -79,7 +80,8 @@ final class Uploader {
       throws IOException, InterruptedException {
     List<Upload> written = new ArrayList<>();
     int count = 0;
-    try (UploadBatch batch = new UploadBatch(context, reports, pace, window)) {
+    try (UploadBatch batch =
+        new UploadBatch(context, reports, pace, window, rewrites::confirmDamage)) {
       for (int ahead = 0;
           count < uploads.size() && !batch.isFull() && (count == 0 || !context.clock().isPast(end));
           count++) {

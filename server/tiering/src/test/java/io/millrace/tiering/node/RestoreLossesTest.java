@@ -114,8 +114,9 @@ final class RestoreLossesTest {
     }
   }
 
-  @Test
-  void aDamagedExtentDoesNotKeepAPurgedTopicInTheStore() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDamagedExtentDoesNotKeepAPurgedTopicInTheStore(boolean isTemporary) {
     try (StoreCluster site = new StoreCluster(1)) {
       List<String> topics = List.of("old", "secret");
       topics.forEach(topic -> site.create(topic, 1, 1, Map.of()));
@@ -126,10 +127,16 @@ final class RestoreLossesTest {
       String key = site.keysWith("old value").getFirst();
       assertThat(site.keysWith("secret value")).containsExactly(key);
       site.run(client -> client.admin().topics().delete("old"));
-      site.store.flipByte(
-          key, new String(site.store.read(key), StandardCharsets.ISO_8859_1).indexOf("old value"));
+      int position =
+          new String(site.store.read(key), StandardCharsets.ISO_8859_1).indexOf("old value");
+      site.store.flipByte(key, position);
       site.run(client -> client.admin().topics().purge("secret"));
+      site.pass(Duration.ofMinutes(8));
+      if (isTemporary) {
+        site.store.flipByte(key, position);
+      }
       site.await(() -> site.keysWith("secret value").isEmpty());
+      assertThat(site.keysWith("old value")).hasSize(isTemporary ? 1 : 0);
     }
   }
 
