@@ -27,7 +27,12 @@ final class RemoveVoter extends AdminCommand {
     if (!client.removeVoter(node) && voters(client).contains(node)) {
       throw new IOException("node %d is still a voter: run this command again".formatted(node));
     }
-    out.println(outcome(node, voters.size() - 1));
+    try {
+      voters = voters(client);
+    } catch (IOException _) {
+      // The removal has succeeded. The earlier list is wrong only after a concurrent change.
+    }
+    out.println(outcome(node, (int) voters.stream().filter(each -> each != node).count()));
   }
 
   private static List<Integer> voters(ClusterOperations client) throws IOException {

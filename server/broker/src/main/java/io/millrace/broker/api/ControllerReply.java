@@ -63,4 +63,10 @@ public final class ControllerReply {
     return new Outcome(
         ErrorCode.INCONSISTENT_CLUSTER_ID, "This is cluster " + ours + ", not " + theirs);
   }
+
+  /// How long to work on a request, so that the reason for a timeout still reaches a broker that
+  /// has forwarded it.
+  public static Duration within(int timeoutMs) {
+    return Duration.ofMillis(timeoutMs - timeoutMs / 10);
+  }
 }

@@ -15,7 +15,6 @@ import io.millrace.protocol.message.AddRaftVoterRequest;
 import io.millrace.protocol.message.AddRaftVoterResponse;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
-import java.time.Duration;
 import java.util.Optional;
 
 /// Adds a voter to the metadata quorum (KIP-853). Responds once the voters have committed the
@@ -69,7 +68,7 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
             listener.port());
     Deadline deadline =
         clock.deadlineIn(
-            Duration.ofMillis(
+            ControllerReply.within(
                 request.timeoutMs() > 0
                     ? request.timeoutMs()
                     : ControllerReply.DEFAULT_TIMEOUT_MS));

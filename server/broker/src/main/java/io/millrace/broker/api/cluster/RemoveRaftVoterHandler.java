@@ -15,7 +15,6 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.RemoveRaftVoterRequest;
 import io.millrace.protocol.message.RemoveRaftVoterResponse;
-import java.time.Duration;
 import java.util.Optional;
 
 /// Removes a voter from the metadata quorum (KIP-853). Responds once the voters have committed the
@@ -47,7 +46,8 @@ public final class RemoveRaftVoterHandler implements ApiHandler<RemoveRaftVoterR
     if (theirs != null && !theirs.equals(clusterId)) {
       return new Reply.Now(response(ControllerReply.foreign(theirs, clusterId)));
     }
-    Deadline deadline = clock.deadlineIn(Duration.ofMillis(ControllerReply.DEFAULT_TIMEOUT_MS));
+    Deadline deadline =
+        clock.deadlineIn(ControllerReply.within(ControllerReply.DEFAULT_TIMEOUT_MS));
     return new Reply.Later(() -> remove(request, deadline));
   }
 
