@@ -14,8 +14,10 @@ record Outcome(Job job, OptionalInt exitCode, Duration time, List<TestEvent> eve
 
   /// Whether the process has failed, or has exited before its last test, even with code 0.
   boolean hasProcessFailed() {
+    int expected = events(TestEvent.Kind.FAILED).isEmpty() ? 0 : TestJvm.TEST_FAILED;
     return exitCode.isPresent()
-        && (exitCode.getAsInt() != 0 || (job.hasTests() && events(TestEvent.Kind.END).isEmpty()));
+        && (exitCode.getAsInt() != expected
+            || (job.hasTests() && events(TestEvent.Kind.END).isEmpty()));
   }
 
   boolean hasFailed() {

@@ -24,12 +24,17 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 /// Runs test classes with the JUnit of their module, which may be as old as 5.10.
 public final class TestJvm implements TestExecutionListener {
+  /// The exit code after a failed test, in case the file of events is lost or replaced.
+  static final int TEST_FAILED = 86;
+
   private final PrintStream events;
 
   /// Some tests replace `System.out` for a while.
   private final PrintStream log = System.out;
 
   private final Map<String, Long> starts = new ConcurrentHashMap<>();
+
+  private volatile int verdict;
 
   private TestJvm(PrintStream events) {
     this.events = events;
@@ -50,7 +55,7 @@ public final class TestJvm implements TestExecutionListener {
       TestJvm listener = new TestJvm(events);
       LauncherFactory.create().execute(request, listener);
       listener.write(TestEvent.Kind.END, 0, "");
-      exitCode = events.checkError() ? 1 : 0;
+      exitCode = events.checkError() ? 1 : listener.verdict;
     } catch (IOException | RuntimeException | Error e) {
       System.err.println(stackTrace(e));
     } finally {
@@ -95,6 +100,7 @@ public final class TestJvm implements TestExecutionListener {
       case ABORTED ->
           executionSkipped(test, result.getThrowable().map(Throwable::getMessage).orElse(""));
       case FAILED -> {
+        verdict = TEST_FAILED;
         String text = name(test) + "\n" + result.getThrowable().map(TestJvm::stackTrace).orElse("");
         write(TestEvent.Kind.FAILED, millis, text);
         log.println("--- FAILED " + text);
