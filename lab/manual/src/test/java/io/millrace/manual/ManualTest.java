@@ -100,7 +100,9 @@ final class ManualTest {
             "partition 1 offset 1 anna=paid",
             "partition 1 offset 2 anna=shipped",
             "partition 2 offset 0 max=placed");
+    page.step("prints five records").prints("placed", "paid", "shipped");
     page.step("group lag billing").prints("a lag of 1 record");
+    page.step("prints only the new one").prints("paid").omits("placed", "shipped");
     page.step("the producer appends here").exempt("a picture");
     page.step("the active segment").exempt("a picture");
     page.step("group shipping").exempt("a picture");

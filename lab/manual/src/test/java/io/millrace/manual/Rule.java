@@ -22,6 +22,7 @@ final class Rule {
   String input = "";
   int exitCode;
   final List<String> printed = new ArrayList<>();
+  final List<String> omitted = new ArrayList<>();
   final List<Pattern> varying = new ArrayList<>();
 
   /// The step is not run.
@@ -65,6 +66,11 @@ final class Rule {
   /// The output has these texts, which the page's prose or pictures promise.
   Rule prints(String... texts) {
     printed.addAll(List.of(texts));
+    return this;
+  }
+
+  Rule omits(String... texts) {
+    omitted.addAll(List.of(texts));
     return this;
   }
 

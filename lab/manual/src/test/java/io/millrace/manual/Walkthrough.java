@@ -43,6 +43,7 @@ final class Walkthrough {
       try {
         output = run(command(example.language(), step.text(), rule), rule);
         rule.printed.forEach(text -> assertThat(output).contains(text));
+        rule.omitted.forEach(text -> assertThat(output).doesNotContain(text));
       } catch (AssertionError | IOException e) {
         throw new AssertionError(title + "\n" + e.getMessage(), e);
       }
