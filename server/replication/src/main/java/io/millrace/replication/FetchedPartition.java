@@ -17,7 +17,6 @@ import java.util.Optional;
 ///   committed records
 /// @param preferredReadReplica the broker from which the consumer should continue reading
 ///   (KIP-392), -1 for this one
-/// @param lostOffset for a follower, where [LeaderGaps] begin to be losses; otherwise -1
 public record FetchedPartition(
     PartitionKey key,
     ErrorCode error,
@@ -26,14 +25,19 @@ public record FetchedPartition(
     RecordData records,
     boolean isCut,
     List<AbortedTransaction> aborted,
-    int preferredReadReplica,
-    long lostOffset) {
+    int preferredReadReplica) {
   static final int NO_REPLICA = -1;
 
   /// The offsets of a partition that are reported to a client. They are -1 if an error leaves them
   /// unknown.
-  public record Offsets(long highWatermark, long lastStable, long logStart) {
-    static final Offsets UNKNOWN = new Offsets(-1, -1, -1);
+  ///
+  /// @param lost for a lagging follower, see [LeaderGaps#lostOffset]; otherwise -1
+  public record Offsets(long highWatermark, long lastStable, long logStart, long lost) {
+    static final Offsets UNKNOWN = new Offsets(-1, -1, -1, -1);
+
+    Offsets withLost(long offset) {
+      return offset == lost ? this : new Offsets(highWatermark, lastStable, logStart, offset);
+    }
 
     /// Returns the current offsets of a partition, as this object if they are the same. The last
     /// stable offset is read first, so that it is never above the high watermark. A replica is told
@@ -44,8 +48,8 @@ public record FetchedPartition(
       PartitionLog log = partition.log();
       long start = isForReplica ? log.logStartOffset() : log.firstOffset();
       return committed == highWatermark && stable == lastStable && start == logStart
-          ? this
-          : new Offsets(committed, stable, start);
+          ? withLost(-1)
+          : new Offsets(committed, stable, start, -1);
     }
   }
 
@@ -59,13 +63,12 @@ public record FetchedPartition(
     return new FetchedPartition(
         key,
         error,
-        new Offsets(-1, -1, logStartOffset),
+        new Offsets(-1, -1, logStartOffset, -1),
         Optional.empty(),
         RecordData.EMPTY,
         false,
         List.of(),
-        NO_REPLICA,
-        -1);
+        NO_REPLICA);
   }
 
   /// The result for a consumer that should read from another broker.
@@ -82,8 +85,7 @@ public record FetchedPartition(
         RecordData.EMPTY,
         false,
         List.of(),
-        preferredReadReplica,
-        -1);
+        preferredReadReplica);
   }
 
   /// Whether the result is sent immediately: an error, a divergence, or a preferred read replica.

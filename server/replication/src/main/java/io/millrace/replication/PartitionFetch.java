@@ -327,10 +327,9 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       }
       return idle;
     }
-    long lostOffset =
-        session.reader().isReplica() && position.fetchOffset() < offsets.highWatermark()
-            ? LeaderGaps.lostOffset(current.log(), position.fetchOffset())
-            : -1;
+    if (session.reader().isReplica() && position.fetchOffset() < offsets.highWatermark()) {
+      offsets = offsets.withLost(LeaderGaps.lostOffset(current.log(), position.fetchOffset()));
+    }
     Read<Content> read =
         divergence.isEmpty() && release.isNever()
             ? readRecords(current, limits, end, maxBytes, atLeastOneBatch)
@@ -353,8 +352,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
         content.records,
         content.isCut,
         content.aborted,
-        FetchedPartition.NO_REPLICA,
-        lostOffset);
+        FetchedPartition.NO_REPLICA);
   }
 
   private record Content(RecordData records, boolean isCut, List<AbortedTransaction> aborted) {

@@ -236,8 +236,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         RecordData.EMPTY,
         true,
         List.of(),
-        fetched.preferredReadReplica(),
-        fetched.lostOffset());
+        fetched.preferredReadReplica());
   }
 
   private static FetchResponse response(int sessionId, List<FetchedPartition> fetched) {
@@ -274,8 +273,8 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             .highWatermark(fetched.offsets().highWatermark())
             .lastStableOffset(fetched.offsets().lastStable())
             .logStartOffset(fetched.offsets().logStart())
+            .lostOffset(fetched.offsets().lost())
             .preferredReadReplica(fetched.preferredReadReplica())
-            .lostOffset(fetched.lostOffset())
             .records(fetched.records());
     if (!fetched.aborted().isEmpty()) {
       data.abortedTransactions(aborted(fetched.aborted()));
