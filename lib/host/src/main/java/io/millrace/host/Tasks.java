@@ -11,9 +11,35 @@ public interface Tasks {
   /// Starts `body` on a cheap (virtual) thread. The name appears in thread dumps, logs and traces.
   Task start(String name, Body body);
 
-  /// Like [#start], on a platform thread. This is for the few tasks that block in the kernel for
-  /// long, such as a flusher, and for busy connections.
+  /// Like [#start], on a platform thread. This is for tasks that block in the kernel for long, such
+  /// as a flusher, for those that must never wait for clients, such as heartbeats, and for busy
+  /// connections.
   Task startDedicated(String name, Body body);
+
+  /// Creates a lane that runs at most `width` slow calls at a time.
+  default Lane newLane(int width) {
+    return Lane.INLINE;
+  }
+
+  /// Creates a lane that only bounds how many cheap tasks are in it. The work stays on its task.
+  default Lane newGate(int width) {
+    return Lane.INLINE;
+  }
+
+  /// The lane for computations on an input of this size. Small ones do not wait for large ones.
+  default Lane computations(int bytes) {
+    return Lane.INLINE;
+  }
+
+  /// The lane for computations that may take much memory. Dedicated tasks wait for a place too.
+  default Lane hugeComputations() {
+    return Lane.INLINE;
+  }
+
+  /// The number of platform threads that the system allows this process.
+  default int maxThreads() {
+    return Integer.MAX_VALUE;
+  }
 
   /// Reports how many tasks are blocked on a hung disk. A virtual thread pins its carrier thread
   /// during such a call, so a few of them would stall all others. The host adds carriers while

@@ -61,12 +61,25 @@ final class Alarms {
     Alarm alarm = new Alarm(lock, condition, atNanos);
     alarms.add(alarm);
     try {
+      if (tryWatch()) {
+        condition.await();
+      } else {
+        condition.awaitNanos(atNanos - System.nanoTime());
+      }
+    } finally {
+      alarms.remove(alarm);
+    }
+  }
+
+  /// Returns false if the task cannot be started, for lack of threads.
+  private boolean tryWatch() {
+    try {
       if (!isWatched.get() && isWatched.compareAndSet(false, true)) {
         runOrResetWatcher(() -> Thread.ofVirtual().name("alarms").start(this::watch));
       }
-      condition.await();
-    } finally {
-      alarms.remove(alarm);
+      return true;
+    } catch (OutOfMemoryError e) {
+      return false;
     }
   }
 

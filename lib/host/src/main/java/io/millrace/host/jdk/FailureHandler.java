@@ -6,4 +6,9 @@ package io.millrace.host.jdk;
 public interface FailureHandler {
   /// Called on the thread of the failed task, which ends afterwards.
   void taskFailed(String task, Throwable failure);
+
+  /// Reports a shortage that the host works around.
+  default void shortage(String message) {
+    System.getLogger(FailureHandler.class.getName()).log(System.Logger.Level.WARNING, message);
+  }
 }

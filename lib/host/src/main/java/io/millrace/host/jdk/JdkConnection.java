@@ -89,13 +89,25 @@ final class JdkConnection implements Net.Connection, Poller.Source {
 
   @Override
   public void send(Disk.File file, long position, long count) throws IOException {
-    file.lend(open -> sendOpen(open, position, count));
+    long end = position + count;
+    long[] next = {position};
+    while (next[0] < end) {
+      file.lend(open -> next[0] += sendOpen(open, next[0], end - next[0]));
+      if (next[0] < end) {
+        // On a socket of a virtual thread, only a plain write waits for room in the send buffer.
+        // The file needs no descriptor meanwhile.
+        long piece = Math.min(COPY_SIZE, end - next[0]);
+        copy(file, next[0], piece);
+        next[0] += piece;
+      }
+    }
   }
 
-  private void sendOpen(Disk.File file, long position, long count) throws IOException {
+  /// Returns the number of bytes that the socket has taken.
+  private long sendOpen(Disk.File file, long position, long count) throws IOException {
     if (!(file instanceof JdkFile jdkFile)) {
       copy(file, position, count);
-      return;
+      return count;
     }
     if (!prepared) {
       channel.write(ByteBuffer.allocate(0));
@@ -103,37 +115,24 @@ final class JdkConnection implements Net.Connection, Poller.Source {
     }
     JdkTask task = JdkTask.raiseSending(channel);
     try {
-      transfer(jdkFile, position, count);
+      return transfer(jdkFile, position, count);
     } finally {
       JdkTask.lower(task);
     }
   }
 
-  private void transfer(JdkFile file, long position, long count) throws IOException {
+  private long transfer(JdkFile file, long position, long count) throws IOException {
     FileChannel source = file.channel();
     long end = position + count;
     long next = position;
     while (next < end) {
       long sent = source.transferTo(next, end - next, channel);
       if (sent == 0) {
-        sent = copy(source, next, end);
-      }
-      if (sent == 0) {
-        throw endOf(file, next);
+        break;
       }
       next += sent;
     }
-  }
-
-  /// Sends some bytes with a plain write. On a socket used by virtual threads, `transferTo` does
-  /// not block when the send buffer is full, so a blocking write is the only way to wait.
-  private int copy(FileChannel source, long position, long end) throws IOException {
-    ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(COPY_SIZE, end - position));
-    source.read(buffer, position);
-    buffer.flip();
-    int count = buffer.remaining();
-    write(buffer);
-    return count;
+    return next - position;
   }
 
   private void copy(Disk.File file, long position, long count) throws IOException {

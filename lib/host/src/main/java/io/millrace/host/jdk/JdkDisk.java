@@ -37,6 +37,9 @@ final class JdkDisk implements Disk {
   /// rejected before it opens the file.
   private static final Set<Path> HELD_LOCKS = ConcurrentHashMap.newKeySet();
 
+  private static final ByteBuffer PROBE =
+      ByteBuffer.allocateDirect(2 * DIRECT_BLOCK_BYTES).alignedSlice(DIRECT_BLOCK_BYTES);
+
   @Override
   public File open(Path path, OpenMode mode) throws IOException {
     return switch (mode) {
@@ -63,11 +66,7 @@ final class JdkDisk implements Disk {
     File direct = null;
     try {
       direct = open(path, READ, WRITE, UncachedFile.direct());
-      direct.write(
-          ByteBuffer.allocateDirect(2 * DIRECT_BLOCK_BYTES)
-              .alignedSlice(DIRECT_BLOCK_BYTES)
-              .slice(0, DIRECT_BLOCK_BYTES),
-          0);
+      direct.write(PROBE.slice(0, DIRECT_BLOCK_BYTES), 0);
       direct.truncate(0);
     } catch (IOException | UnsupportedOperationException e) {
       if (direct != null) {
@@ -223,6 +222,8 @@ final class JdkDisk implements Disk {
     JdkTask task = JdkTask.raise();
     try (FileChannel channel = channel(directory, READ)) {
       channel.force(true);
+    } catch (IOException e) {
+      throw SystemErrors.name(e, directory);
     } finally {
       JdkTask.lower(task);
     }

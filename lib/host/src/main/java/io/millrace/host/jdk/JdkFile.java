@@ -33,6 +33,8 @@ final class JdkFile implements Disk.File {
         total += count;
       }
       return total;
+    } catch (IOException e) {
+      throw SystemErrors.name(e, path);
     } finally {
       JdkTask.lower(task);
     }
@@ -96,6 +98,8 @@ final class JdkFile implements Disk.File {
     JdkTask task = JdkTask.raise();
     try {
       channel.force(false);
+    } catch (IOException e) {
+      throw SystemErrors.name(e, path);
     } finally {
       JdkTask.lower(task);
     }

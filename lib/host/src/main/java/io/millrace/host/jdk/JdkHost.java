@@ -27,6 +27,12 @@ public final class JdkHost implements Host {
     return new JdkHost(new JdkTasks(failureHandler, true), JdkNet.BACKLOG);
   }
 
+  /// Starts the threads that carry virtual ones, so that a later shortage of threads cannot stall
+  /// them. A server calls this once.
+  public static void reserveThreads() throws InterruptedException {
+    Carriers.reserve();
+  }
+
   /// A host with a custom accept backlog per listener.
   public JdkHost(FailureHandler failureHandler, int backlog) {
     this(new JdkTasks(failureHandler, false), backlog);

@@ -4,6 +4,7 @@ import io.millrace.host.Tasks;
 import java.io.IOException;
 import java.nio.channels.Channel;
 import java.nio.channels.ClosedChannelException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ final class JdkTask implements Tasks.Task {
   private final Thread thread;
   private final FailureHandler failureHandler;
   private final AtomicInteger shield = new AtomicInteger(DOWN);
+  private final AtomicBoolean isClaimed = new AtomicBoolean();
   private volatile boolean cancelled;
 
   /// The socket to close if the task is cancelled while it sends a file with its shield up, or
@@ -46,11 +48,22 @@ final class JdkTask implements Tasks.Task {
     this.thread = threads.unstarted(this::run);
   }
 
-  void start() {
-    thread.start();
+  /// Returns false if the system has no thread left. The body then never runs.
+  boolean tryStart() {
+    try {
+      thread.start();
+      return true;
+    } catch (OutOfMemoryError e) {
+      // A virtual thread is queued before its carrier is created, so another carrier may have taken
+      // it.
+      return !isClaimed.compareAndSet(false, true);
+    }
   }
 
   private void run() {
+    if (!isClaimed.compareAndSet(false, true)) {
+      return;
+    }
     CURRENT.set(this);
     try {
       body.run();

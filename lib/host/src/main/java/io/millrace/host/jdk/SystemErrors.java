@@ -29,7 +29,17 @@ final class SystemErrors {
         return new DiskFullException(path + ": " + known, e);
       }
     }
-    return e;
+    return name(e, path);
+  }
+
+  /// Adds the path to a failure of an open file, of which the JDK tells only the reason.
+  static IOException name(IOException e, Path path) {
+    return e.getClass() == IOException.class ? new IOException(path + ": " + e.getMessage(), e) : e;
+  }
+
+  /// Whether the disk has failed to do something that the file system supports.
+  static boolean isDiskError(IOException e) {
+    return String.valueOf(e.getMessage()).endsWith("Input/output error");
   }
 
   /// Like [#translate], for a failure to open a file or directory. Such a failure has changed

@@ -2,6 +2,7 @@ package io.millrace.host.jdk;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
+import io.millrace.host.ShortageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,7 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +24,9 @@ final class UncachedFile implements Disk.File {
   /// This enum is public, but the compiler warns about every direct use.
   private static final String OPTIONS = "com.sun.nio.file.ExtendedOpenOption";
 
-  /// The buffer of the most recently closed file, kept for reuse. Files are read one at a time, and
-  /// direct memory is only freed by garbage collection.
-  private static final AtomicReference<@Nullable ByteBuffer> SPARE = new AtomicReference<>();
+  /// The buffers of closed files. Few files are read at a time, and direct memory is only freed by
+  /// garbage collection.
+  private static final Queue<ByteBuffer> SPARE = new ConcurrentLinkedQueue<>();
 
   private final Path path;
   private final FileChannel channel;
@@ -38,7 +40,7 @@ final class UncachedFile implements Disk.File {
     this.path = path;
     this.channel = channel;
     this.blockBytes = blockBytes;
-    ByteBuffer spare = SPARE.getAndSet(null);
+    ByteBuffer spare = SPARE.poll();
     this.blocks =
         spare != null && spare.alignmentOffset(0, blockBytes) == 0
             ? spare
@@ -56,8 +58,18 @@ final class UncachedFile implements Disk.File {
         return null;
       }
       FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, direct());
-      file = new UncachedFile(path, channel, blockBytes);
-    } catch (IOException | UnsupportedOperationException e) {
+      try {
+        file = new UncachedFile(path, channel, blockBytes);
+      } catch (OutOfMemoryError e) {
+        channel.close();
+        throw new ShortageException(path + ": Cannot allocate memory", e);
+      }
+    } catch (UnsupportedOperationException e) {
+      return null;
+    } catch (IOException e) {
+      if (SystemErrors.translateOpening(e, path) instanceof ShortageException shortage) {
+        throw shortage;
+      }
       return null;
     }
     try {
@@ -65,6 +77,9 @@ final class UncachedFile implements Disk.File {
       file.read(ByteBuffer.allocate(1), 0);
       return file;
     } catch (IOException e) {
+      if (SystemErrors.isDiskError(e)) {
+        return file; // The page cache would hide that.
+      }
       file.close();
       return null;
     }
@@ -97,6 +112,8 @@ final class UncachedFile implements Disk.File {
         total += count;
       }
       return total;
+    } catch (IOException e) {
+      throw SystemErrors.name(e, path);
     } finally {
       lock.unlock();
       JdkTask.lower(task);
@@ -148,7 +165,7 @@ final class UncachedFile implements Disk.File {
     try {
       if (channel.isOpen()) {
         channel.close();
-        SPARE.set(blocks);
+        SPARE.add(blocks);
       }
     } finally {
       lock.unlock();

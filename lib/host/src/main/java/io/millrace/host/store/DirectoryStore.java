@@ -59,8 +59,10 @@ public final class DirectoryStore implements Store {
   public void put(String key, ByteBuffer content) throws IOException, InterruptedException {
     try {
       if (!checkMounted()) {
-        disk.createDirectories(uploads);
+        disk.createDirectories(root);
         disk.forceDirectory(parent(root));
+        // Last, because it says that the root is durable.
+        disk.createDirectories(uploads);
         wasSeen = true;
       }
       sweepIfDue();
