@@ -16,6 +16,12 @@ public final class DiskFaults {
   private long slowNanos;
   private final List<Path> frozen = new ArrayList<>();
   private int descriptorLimit = Integer.MAX_VALUE;
+  private int calls;
+  private int failingCall;
+  private boolean keepsFailing;
+  private int watchedCall;
+  private Runnable watcher = () -> {};
+  private String failedCall = "";
 
   /// The operations that can fail. [#WRITE] includes everything that changes a file or a directory,
   /// [#FORCE] the fsync of files and directories, and [#READ] also looking up a file and listing a
@@ -37,6 +43,30 @@ public final class DiskFaults {
   /// they are lost, even if a later force succeeded.
   public void fail(Operation operation, Path path) {
     rules.add(new Rule(operation, SimulatedDisk.absolute(path)));
+  }
+
+  /// Makes one call fail with an IO error. The calls of all operations count, from 1.
+  ///
+  /// @param isLasting whether all later calls of its operation fail too
+  public void failCall(int number, boolean isLasting) {
+    failingCall = number;
+    keepsFailing = isLasting;
+  }
+
+  /// Runs `action` just before a call, as counted by [#failCall].
+  public void beforeCall(int number, Runnable action) {
+    watchedCall = number;
+    watcher = action;
+  }
+
+  /// The number of calls so far that could have failed.
+  public int calls() {
+    return calls;
+  }
+
+  /// The operation and path that [#failCall] has hit; empty until then.
+  public String failedCall() {
+    return failedCall;
   }
 
   /// Makes every operation fail for all files.
@@ -91,6 +121,16 @@ public final class DiskFaults {
   }
 
   boolean fails(Operation operation, Path path) {
+    if (++calls == watchedCall) {
+      watcher.run();
+    }
+    if (calls == failingCall) {
+      failedCall = operation + " " + path;
+      if (keepsFailing) {
+        fail(operation, Path.of("/"));
+      }
+      return true;
+    }
     if (rules.isEmpty()) {
       return false;
     }

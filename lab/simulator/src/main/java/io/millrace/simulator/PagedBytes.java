@@ -6,6 +6,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The content of a file, and its durable version. They share the pages that are equal, so a page
@@ -20,6 +23,9 @@ final class PagedBytes {
 
   /// The pages that may differ from their durable version.
   private final BitSet dirty = new BitSet();
+
+  /// The pages that the disk cannot read until they are written again.
+  private final BitSet unreadable = new BitSet();
 
   private long size;
   private long durableSize;
@@ -40,6 +46,54 @@ final class PagedBytes {
   }
 
   int read(ByteBuffer target, long position) {
+    return read(target, position, this::page);
+  }
+
+  /// Reads past the page cache. Linux writes dirty pages back first, but not those that it has
+  /// given up.
+  int readUncached(ByteBuffer target, long position) {
+    return read(target, position, this::storedPage);
+  }
+
+  private byte @Nullable [] storedPage(int index) {
+    if (dirty.get(index)) {
+      return page(index);
+    }
+    return index < durablePages.size() ? durablePages.get(index) : null;
+  }
+
+  /// Drops the clean pages from the page cache.
+  void evict() {
+    for (int index = 0; index < pages.size(); index++) {
+      if (page(index) != null) {
+        pages.set(index, Objects.requireNonNullElse(storedPage(index), ZEROS));
+      }
+    }
+  }
+
+  void breakSector(long position) {
+    unreadable.set((int) (position / PAGE_SIZE));
+  }
+
+  boolean isReadable(long position, int count) {
+    int bad = unreadable.nextSetBit((int) (position / PAGE_SIZE));
+    return bad < 0
+        || position >= size
+        || (long) bad * PAGE_SIZE >= Math.min(size, position + count);
+  }
+
+  /// Makes a random subset of the dirty pages durable, as the kernel's write-back does.
+  void writeBackSome(SplittableRandom random) {
+    for (int index : dirty.stream().toArray()) {
+      if (index < pages.size() && random.nextBoolean()) {
+        keep(index);
+        dirty.clear(index);
+        durableSize = Math.max(durableSize, Math.min(size, (index + 1L) * PAGE_SIZE));
+      }
+    }
+  }
+
+  private int read(ByteBuffer target, long position, IntFunction<byte @Nullable []> source) {
     if (!target.hasRemaining()) {
       return 0;
     }
@@ -52,7 +106,7 @@ final class PagedBytes {
     while (left > 0) {
       int offset = (int) (at % PAGE_SIZE);
       int length = Math.min(left, PAGE_SIZE - offset);
-      byte[] page = page((int) (at / PAGE_SIZE));
+      byte[] page = source.apply((int) (at / PAGE_SIZE));
       target.put(page == null ? ZEROS : page, offset, length);
       at += length;
       left -= length;
@@ -70,7 +124,11 @@ final class PagedBytes {
       }
       int offset = (int) (at % PAGE_SIZE);
       int length = Math.min(source.remaining(), PAGE_SIZE - offset);
+      if (unreadable.get(index) && (offset > 0 || (length < PAGE_SIZE && at + length < size))) {
+        throw new IOException("Input/output error"); // The kernel has to read the rest of the page.
+      }
       source.get(writablePage(index), offset, length);
+      unreadable.clear(index);
       at += length;
       size = Math.max(size, at);
     }
@@ -86,6 +144,7 @@ final class PagedBytes {
         allocated--;
         budget.release(PAGE_SIZE);
       }
+      unreadable.clear(index);
       dirty.set(index);
     }
     int tail = (int) (newSize % PAGE_SIZE);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -28,6 +29,8 @@ final class Scheduler {
 
   /// A monitor that is held longer than this has an owner that blocks while holding it.
   private static final Duration LONGEST_BLOCKING = Duration.ofSeconds(30);
+
+  private static final int MAX_CLOCK_READS_IN_A_STEP = 10_000_000;
 
   private final Seed seed;
   private final Trace trace;
@@ -64,6 +67,7 @@ final class Scheduler {
   private long stepLimit = 10_000_000;
   private long nextTaskId;
   private long nextTimer;
+  private int clockReads;
 
   /// A runnable task and its continuation.
   private record Ready(SimulatedTask task, Runnable continuation) {}
@@ -85,6 +89,20 @@ final class Scheduler {
   }
 
   long nanos() {
+    return nanos;
+  }
+
+  /// Time stands still while a task runs, so a loop that waits for it without blocking never ends.
+  long readClock() {
+    if (inTask && ++clockReads == MAX_CLOCK_READS_IN_A_STEP) {
+      taskFailed(
+          Objects.requireNonNull(current), new IllegalStateException("it loops without waiting"));
+      // The loop might catch an exception.
+      while (true) {
+        Thread.interrupted();
+        LockSupport.park(this);
+      }
+    }
     return nanos;
   }
 
@@ -148,6 +166,7 @@ final class Scheduler {
     trace.add(nanos, "run", next.task.fullName(), next.task.id());
     inTask = true;
     current = next.task;
+    clockReads = 0;
     @Nullable Runnable continuation = next.continuation;
     while (continuation != null) {
       isReadyAgain = false;

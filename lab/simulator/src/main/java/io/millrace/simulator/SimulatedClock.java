@@ -25,7 +25,7 @@ final class SimulatedClock implements Clock {
 
   @Override
   public long wallMs() {
-    return WALL_START_MS + wallOffsetMs + scheduler.nanos() / 1_000_000;
+    return WALL_START_MS + wallOffsetMs + scheduler.readClock() / 1_000_000;
   }
 
   void jumpWall(long ms) {
@@ -34,7 +34,7 @@ final class SimulatedClock implements Clock {
 
   @Override
   public long nanos() {
-    return originNanos + scheduler.nanos();
+    return originNanos + scheduler.readClock();
   }
 
   @Override

@@ -85,6 +85,7 @@ final class SimulatedConnection implements Net.Connection, Poller.Source {
   @Override
   public int read(ByteBuffer target) throws IOException {
     checkOpen();
+    net.checkFault();
     if (!target.hasRemaining()) {
       return 0;
     }
@@ -148,6 +149,7 @@ final class SimulatedConnection implements Net.Connection, Poller.Source {
   @Override
   public void write(ByteBuffer... sources) throws IOException {
     checkOpen();
+    net.checkFault();
     for (ByteBuffer source : sources) {
       network.mayYield();
       while (source.hasRemaining()) {

@@ -128,6 +128,44 @@ public final class SimulatedDisk implements Disk {
     }
   }
 
+  /// Makes reads of the 4 KB around a position fail, and writes of a part of them, until all are
+  /// written.
+  public void breakSector(Path path, long position) {
+    trace("bad sector", path, position);
+    bytesOf(path).breakSector(position);
+  }
+
+  /// Empties the page cache, so that reads show what a failed force has lost.
+  public void evict() {
+    files(Path.of("/")).forEach(path -> bytesOf(path).evict());
+  }
+
+  /// Lets a random subset of the blocks that were not forced survive the next crash.
+  public void writeBackSome() {
+    files(Path.of("/")).forEach(path -> bytesOf(path).writeBackSome(random));
+  }
+
+  /// Durably moves a directory, as an operator does. Takes no simulated time.
+  public void move(Path from, Path to) {
+    try {
+      trace("move", from, 0);
+      parent(to).names().put(name(to), directory(from));
+      parent(from).names().remove(name(from));
+      parent(from).force();
+      parent(to).force();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private PagedBytes bytesOf(Path path) {
+    try {
+      return file(path, find(path)).bytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /// Replaces a directory with a backup. The node must be down, and the disk needs enough space.
   public void restore(Path directory, DiskBackup backup) {
     if (node.isUp()) {
@@ -159,11 +197,20 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public File openReadOnly(Path path) throws IOException {
+    return openToRead(path, SimulatedFile.Access.READ);
+  }
+
+  @Override
+  public File openUncached(Path path) throws IOException {
+    return openToRead(path, SimulatedFile.Access.UNCACHED);
+  }
+
+  private File openToRead(Path path, SimulatedFile.Access access) throws IOException {
     mayYield();
     takeDescriptor(path);
     FileInode file = file(path, find(path));
     trace("open", path, 1);
-    return new SimulatedFile(this, file, path.toString(), SimulatedFile.Access.READ, generation);
+    return new SimulatedFile(this, file, path.toString(), access, generation);
   }
 
   @Override
@@ -320,7 +367,7 @@ public final class SimulatedDisk implements Disk {
     boolean first = random.nextBoolean();
     if (faults.fails(Operation.FORCE, Path.of(name))) {
       loss.run();
-      checkFault(Operation.FORCE, name);
+      throw fault(Operation.FORCE, name);
     }
     if (first) {
       action.run();
@@ -377,9 +424,13 @@ public final class SimulatedDisk implements Disk {
       awaitThaw(name);
     }
     if (faults.fails(operation, Path.of(name))) {
-      trace("fault " + operation, name, 0);
-      throw DiskFaults.error(name);
+      throw fault(operation, name);
     }
+  }
+
+  IOException fault(Operation operation, String name) {
+    trace("fault " + operation, name, 0);
+    return DiskFaults.error(name);
   }
 
   void mayYield() {

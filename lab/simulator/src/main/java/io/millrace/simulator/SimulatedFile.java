@@ -13,6 +13,7 @@ import java.nio.file.Path;
 final class SimulatedFile implements Disk.File {
   enum Access {
     READ,
+    UNCACHED,
     WRITE,
 
     /// Writes reach the disk at once, ahead of earlier ones that are in the page cache.
@@ -42,7 +43,13 @@ final class SimulatedFile implements Disk.File {
     disk.mayYield();
     checkOpen();
     disk.checkFault(Operation.READ, name);
-    int count = inode.bytes().read(target, position);
+    if (!inode.bytes().isReadable(position, target.remaining())) {
+      throw DiskFaults.error(name);
+    }
+    int count =
+        access == Access.UNCACHED
+            ? inode.bytes().readUncached(target, position)
+            : inode.bytes().read(target, position);
     disk.trace("read", name, count);
     return count;
   }
@@ -56,12 +63,15 @@ final class SimulatedFile implements Disk.File {
     checkWritable();
     disk.trace("write", name, Trace.fingerprint(source) ^ position);
     ByteBuffer part = source.duplicate();
-    if (disk.faults().fails(Operation.WRITE, Path.of(name))) {
+    boolean fails = disk.faults().fails(Operation.WRITE, Path.of(name));
+    if (fails) {
       part.limit(part.position() + disk.faults().written(part.remaining()));
     }
     try {
       inode.bytes().write(part, position);
-      disk.checkFault(Operation.WRITE, name);
+      if (fails) {
+        throw disk.fault(Operation.WRITE, name);
+      }
       if (access == Access.DIRECT) {
         inode.bytes().writeThrough(position, position + source.remaining());
       }
@@ -109,7 +119,7 @@ final class SimulatedFile implements Disk.File {
 
   private void checkWritable() throws IOException {
     checkOpen();
-    if (access == Access.READ) {
+    if (access == Access.READ || access == Access.UNCACHED) {
       throw new NonWritableChannelException();
     }
   }

@@ -43,6 +43,7 @@ final class SimulatedListener implements Net.Listener {
     if (closed) {
       throw new ClosedChannelException();
     }
+    net.checkFault();
     try {
       while (pending.isEmpty()) {
         acceptors.await();

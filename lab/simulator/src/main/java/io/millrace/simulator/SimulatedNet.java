@@ -35,6 +35,9 @@ public final class SimulatedNet implements Net {
   private int generation;
 
   private int nextPort = FIRST_EPHEMERAL_PORT;
+  private int calls;
+  private int failingCall;
+  private boolean keepsFailing;
 
   SimulatedNet(Node node, Scheduler scheduler, Network network) {
     this.node = node;
@@ -43,12 +46,33 @@ public final class SimulatedNet implements Net {
     network.add(this);
   }
 
+  /// Makes a call of `listen`, `accept`, `read` or `write` fail. They count from 1; 0 ends the
+  /// fault.
+  ///
+  /// @param isLasting whether all later calls fail too
+  public void failCall(int number, boolean isLasting) {
+    failingCall = number;
+    keepsFailing = isLasting;
+  }
+
+  /// The number of calls so far that could have failed.
+  public int calls() {
+    return calls;
+  }
+
+  void checkFault() throws IOException {
+    if (++calls == failingCall || (keepsFailing && calls > failingCall)) {
+      throw new IOException("No buffer space available");
+    }
+  }
+
   String hostName() {
     return node.name();
   }
 
   @Override
   public Listener listen(Endpoint endpoint) throws IOException {
+    checkFault();
     if (resolve(endpoint.host()) != this) {
       throw new BindException(endpoint + ": Cannot assign requested address");
     }

@@ -286,6 +286,21 @@ class SimulationTest {
   }
 
   @Test
+  void aLoopThatNeverWaitsIsNoticed() {
+    tasks.start(
+        "spinner",
+        () -> {
+          Deadline end = clock.deadlineIn(Duration.ofSeconds(1));
+          while (!clock.isPast(end)) {
+            Thread.onSpinWait();
+          }
+        });
+    assertThatExceptionOfType(SimulationFailure.class)
+        .isThrownBy(simulation::runUntilIdle)
+        .withMessageContainingAll("node/spinner", "loops without waiting");
+  }
+
+  @Test
   void realTimeIsNoticed() {
     // Long enough for the task to park before the timeout, or the carrier would wake it.
     tasks.start("impatient", () -> LockSupport.parkNanos(20_000_000));
