@@ -22,7 +22,7 @@ class MessageCompatibilityTest {
   private static final int SAMPLES = 3 * Integer.getInteger("millrace.rounds", 1);
 
   /// Requests and responses of our own, which Kafka does not have.
-  private static final int OWN_MESSAGES = 75;
+  private static final int OWN_MESSAGES = 77;
 
   /// The values of our own tagged fields.
   private static final int OWN_DATA = 7;

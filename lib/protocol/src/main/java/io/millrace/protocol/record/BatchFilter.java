@@ -33,7 +33,7 @@ public final class BatchFilter {
     kept.clear();
     int count = 0;
     boolean hasTombstone = false;
-    try (RecordCursor records = batch.records(DecompressionLimit.UNLIMITED)) {
+    try (RecordCursor records = batch.records(DecompressionLimit.WITHIN_HEAP)) {
       while (records.next()) {
         if (choice.keeps(records)) {
           kept.set(records.index());
@@ -100,7 +100,7 @@ public final class BatchFilter {
     Compression compression = batch.compression();
     boolean isDated = horizonMs != RecordBatches.NO_TIMESTAMP;
     long maxTimestamp = RecordBatches.NO_TIMESTAMP;
-    try (RecordCursor records = batch.records(DecompressionLimit.UNLIMITED);
+    try (RecordCursor records = batch.records(DecompressionLimit.WITHIN_HEAP);
         Compressor compressor = compression.compressor(output, compression.defaultLevel())) {
       while (records.next()) {
         if (kept.get(records.index())) {

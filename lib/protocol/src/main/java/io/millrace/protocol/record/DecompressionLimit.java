@@ -15,6 +15,12 @@ public record DecompressionLimit(long maxBytes, int maxRecordBytes) {
   public static final DecompressionLimit UNLIMITED =
       new DecompressionLimit(Long.MAX_VALUE, Integer.MAX_VALUE);
 
+  /// For a [RecordCursor] in a broker. It holds a whole record, in a buffer that doubles as it
+  /// grows.
+  public static final DecompressionLimit WITHIN_HEAP =
+      new DecompressionLimit(
+          Long.MAX_VALUE, Math.clamp(Runtime.getRuntime().maxMemory() / 16, 1, 1 << 30));
+
   public DecompressionLimit {
     if (maxBytes < 1) {
       throw new IllegalArgumentException("maxBytes " + maxBytes + " is below 1");
@@ -38,5 +44,13 @@ public record DecompressionLimit(long maxBytes, int maxRecordBytes) {
             + " compressed bytes of the batch decompress to more than the "
             + maxBytes
             + " that are allowed");
+  }
+
+  static String describeRecordLimit(int maxRecordBytes) {
+    return "; the largest allowed is "
+        + maxRecordBytes
+        + (maxRecordBytes == WITHIN_HEAP.maxRecordBytes
+            ? ", a sixteenth of the broker's heap (--heap)"
+            : "");
   }
 }

@@ -124,7 +124,7 @@ public final class RecordCursor implements AutoCloseable {
       throw invalid("size " + size);
     }
     if (size > maxRecordBytes) {
-      throw invalid("size " + size + "; the largest allowed is " + maxRecordBytes);
+      throw invalid("size " + size + DecompressionLimit.describeRecordLimit(maxRecordBytes));
     }
     int prefix = read - start;
     if (size > limit - read) {

@@ -101,7 +101,7 @@ public final class RecordScanner implements AutoCloseable {
       throw invalid("size " + size);
     }
     if (size > maxRecordBytes) {
-      throw invalid("size " + size + "; the largest allowed is " + maxRecordBytes);
+      throw invalid("size " + size + DecompressionLimit.describeRecordLimit(maxRecordBytes));
     }
     if (source == null && size > limit - read) {
       throw invalid("size " + size + ", which is more than the " + (limit - read) + " bytes left");
