@@ -35,9 +35,11 @@ public final class ApiConnection implements Closeable {
   @GuardedBy("writing")
   private int lastCorrelationId;
 
-  /// When the connection must reauthenticate.
-  @GuardedBy("writing")
-  private Deadline reauthenticateAt = Deadline.NEVER;
+  /// When the connection must reauthenticate. Written under `writing`, as is the next.
+  private volatile Deadline reauthenticateAt = Deadline.NEVER;
+
+  /// When the socket has to have accepted the request that [#post] is writing.
+  private volatile Deadline postDeadline = Deadline.NEVER;
 
   /// Not held while bytes are written or read.
   private final ReentrantLock lock = new ReentrantLock();
@@ -157,6 +159,49 @@ public final class ApiConnection implements Closeable {
     }
   }
 
+  /// Sends a request that may get any number of responses, which [#receive] reads. A connection
+  /// that is used this way cannot reauthenticate.
+  ///
+  /// @param deadline the time limit for the socket to accept the request
+  public void post(ApiKey api, short version, ApiMessage request, Deadline deadline)
+      throws IOException {
+    writing.lock();
+    try {
+      postDeadline = deadline;
+      pool.watch(deadline);
+      frames.write(frames.encode(api, version, ++lastCorrelationId, request));
+    } catch (IOException e) {
+      throw end(e);
+    } finally {
+      postDeadline = Deadline.NEVER;
+      writing.unlock();
+    }
+  }
+
+  /// Waits for the next response to any request of [#post].
+  public ApiMessage receive(ApiKey api, short version, Deadline deadline) throws IOException {
+    PendingResponse response =
+        new PendingResponse(
+            this, api, version, PendingResponse.ANY_REQUEST, deadline, lock.newCondition());
+    expect(response);
+    pool.watch(deadline);
+    return response.await();
+  }
+
+  /// Whether a part of the next response has been read. Called by the task that receives.
+  public boolean hasInput() {
+    return frames.hasInput();
+  }
+
+  /// Whether [#receive] would return without waiting.
+  public boolean hasResponse() {
+    return frames.hasResponse();
+  }
+
+  public boolean needsReauthentication() {
+    return reauthenticateAt.hasPassed(pool.nanos());
+  }
+
   private void expect(PendingResponse response) throws IOException {
     lock.lock();
     try {
@@ -256,7 +301,11 @@ public final class ApiConnection implements Closeable {
 
   /// Closes the connection if a response is overdue. Returns the next response deadline.
   Deadline endIfOverdue(long nowNanos) {
-    Deadline next = Deadline.NEVER;
+    Deadline next = postDeadline;
+    if (next.hasPassed(nowNanos)) {
+      end(new NoResponseException(remote() + " does not read its requests"));
+      return Deadline.NEVER;
+    }
     PendingResponse late = null;
     lock.lock();
     try {

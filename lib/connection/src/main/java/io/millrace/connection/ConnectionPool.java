@@ -85,8 +85,8 @@ public final class ConnectionPool implements Closeable {
     return open(to, deadline, false);
   }
 
-  /// Like [#connect], for one request at a time: the responses share an off-heap buffer, and each
-  /// is valid until the next request.
+  /// Like [#connect], for one reader: the responses share an off-heap buffer, and each is valid
+  /// until the next is read.
   public ApiConnection connectWithOneBuffer(Net.Endpoint to, Deadline deadline) throws IOException {
     return open(to, deadline, true);
   }

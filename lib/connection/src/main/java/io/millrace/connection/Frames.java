@@ -17,6 +17,11 @@ final class Frames {
   private static final int LENGTH_SIZE = 4;
   private static final int CORRELATION_ID_SIZE = 4;
 
+  /// One read takes several small responses, and shows whether another follows.
+  private static final int MIN_READ_AHEAD_BYTES = 16 << 10;
+
+  private static final int MAX_READ_AHEAD_BYTES = 256 << 10;
+
   private final Net.Connection socket;
   private final String clientId;
   private final int maxResponseBytes;
@@ -25,6 +30,9 @@ final class Frames {
   private final ByteBuffer length = ByteBuffer.allocate(LENGTH_SIZE);
   private boolean hasAnswered;
   private ByteBuffer received = ByteBuffer.allocate(0);
+
+  /// Grows while reads use it up.
+  private int readAheadBytes = MIN_READ_AHEAD_BYTES;
 
   /// @param reusesBuffer whether all responses share an off-heap buffer, in which each is valid
   ///   until the next is read
@@ -69,29 +77,80 @@ final class Frames {
 
   /// Waits for the next response and reads it whole.
   ByteBuffer read() throws IOException {
-    readFully(length.clear());
-    int size = length.getInt(0);
-    if (size < CORRELATION_ID_SIZE || size > maxResponseBytes) {
-      throw new IOException(remote() + " announces a response of " + size + " bytes");
-    }
-    ByteBuffer frame = buffer(size);
-    readFully(frame);
+    ByteBuffer frame = reusesBuffer ? readInPlace() : readIntoNewBuffer();
     hasAnswered = true;
+    return frame;
+  }
+
+  /// Whether bytes after the last response have been read.
+  boolean hasInput() {
+    return received.hasRemaining() || socket.hasBufferedInput();
+  }
+
+  /// Whether the next response has been read whole.
+  boolean hasResponse() {
+    return received.remaining() >= LENGTH_SIZE
+        && received.remaining() - LENGTH_SIZE >= received.getInt(received.position());
+  }
+
+  private ByteBuffer readIntoNewBuffer() throws IOException {
+    readUpTo(length.clear(), LENGTH_SIZE);
+    ByteBuffer frame = ByteBuffer.allocate(checkSize(length.getInt(0)));
+    readUpTo(frame, frame.capacity());
     return frame.flip();
   }
 
-  private ByteBuffer buffer(int size) {
-    if (!reusesBuffer) {
-      return ByteBuffer.allocate(size);
+  private int checkSize(int size) throws IOException {
+    if (size < CORRELATION_ID_SIZE || size > maxResponseBytes) {
+      throw new IOException(remote() + " announces a response of " + size + " bytes");
     }
-    if (received.capacity() < size) {
-      received = ByteBuffer.allocateDirect(Math.max(size, 2 * received.capacity()));
-    }
-    return received.clear().limit(size);
+    return size;
   }
 
-  private void readFully(ByteBuffer target) throws IOException {
-    while (target.hasRemaining()) {
+  private ByteBuffer readInPlace() throws IOException {
+    fill(LENGTH_SIZE);
+    int size = checkSize(received.getInt());
+    fill(size);
+    ByteBuffer frame = received.slice(received.position(), size);
+    received.position(received.position() + size);
+    return frame;
+  }
+
+  /// Makes `count` bytes available in [#received].
+  private void fill(int count) throws IOException {
+    if (received.remaining() >= count) {
+      return;
+    }
+    if (!received.hasRemaining()) {
+      received.limit(0);
+    }
+    long wanted = (long) count + readAheadBytes;
+    if (received.capacity() < wanted) {
+      int capacity =
+          (int) Math.min(Integer.MAX_VALUE - 8, Math.max(wanted, 2L * received.capacity()));
+      received = allocate(capacity).put(received).flip();
+    } else if (received.capacity() - received.position() < count) {
+      received.compact().flip();
+    }
+    int start = received.position();
+    received.position(received.limit()).limit((int) Math.min(received.capacity(), start + wanted));
+    readUpTo(received, start + count);
+    if (!received.hasRemaining()) {
+      readAheadBytes = Math.min(2 * readAheadBytes, MAX_READ_AHEAD_BYTES);
+    }
+    received.flip().position(start);
+  }
+
+  private static ByteBuffer allocate(int capacity) {
+    try {
+      return ByteBuffer.allocateDirect(capacity);
+    } catch (OutOfMemoryError e) {
+      return ByteBuffer.allocate(capacity); // costs one more copy
+    }
+  }
+
+  private void readUpTo(ByteBuffer target, int position) throws IOException {
+    while (target.position() < position) {
       if (socket.read(target) < 0) {
         throw new EOFException(
             remote()

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class PendingResponse {
   private static final int CORRELATION_ID_SIZE = 4;
 
+  /// No request has this correlation id before its connection has sent four billion others.
+  static final int ANY_REQUEST = -1;
+
   private final ApiConnection connection;
   final ApiKey api;
   private final short version;
@@ -57,7 +60,7 @@ public final class PendingResponse {
       // byte.
       MessageReader reader = new MessageReader(received, received.remaining());
       ResponseHeader header = ResponseHeader.read(reader, api.responseHeaderVersion(version));
-      if (header.correlationId() == correlationId) {
+      if (header.correlationId() == correlationId || correlationId == ANY_REQUEST) {
         return api.readResponse(reader, written);
       }
       throw connection.end(
