@@ -11,6 +11,7 @@ import io.millrace.protocol.message.DescribeUserScramCredentialsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.schema.text.Printable;
 import io.millrace.security.sasl.Scram;
+import io.millrace.security.sasl.ScramSalt;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -26,7 +27,6 @@ import java.util.stream.Collectors;
 final class ScramUsers {
   private static final Pattern CREDENTIAL =
       Pattern.compile("(?:iterations=(\\d+),)?password=(.+?)(?:,iterations=(\\d+))?");
-  private static final int SALT_BYTES = 24;
 
   private ScramUsers() {}
 
@@ -68,8 +68,7 @@ final class ScramUsers {
         count == null
             ? Scram.MIN_ITERATIONS
             : (int) Flags.number("iterations", count, Scram.MIN_ITERATIONS, Scram.MAX_ITERATIONS);
-    byte[] salt = new byte[SALT_BYTES];
-    new SecureRandom().nextBytes(salt);
+    byte[] salt = ScramSalt.random(new SecureRandom()::nextLong);
     return AlterUserScramCredentialsRequest.ScramCredentialUpsertion.builder()
         .name(user)
         .mechanism(scram.id())

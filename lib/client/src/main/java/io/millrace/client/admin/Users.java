@@ -18,6 +18,7 @@ import io.millrace.protocol.message.DescribeUserScramCredentialsRequest;
 import io.millrace.protocol.message.DescribeUserScramCredentialsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.security.sasl.Scram;
+import io.millrace.security.sasl.ScramSalt;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -64,11 +65,7 @@ public final class Users {
   /// the old password.
   public void set(String user, String password) {
     for (Scram scram : Scram.values()) {
-      byte[] salt =
-          ByteBuffer.allocate(2 * Long.BYTES)
-              .putLong(cluster.host().entropy().nextLong())
-              .putLong(cluster.host().entropy().nextLong())
-              .array();
+      byte[] salt = ScramSalt.random(cluster.host().entropy()::nextLong);
       ScramCredentialUpsertion change =
           ScramCredentialUpsertion.builder()
               .name(user)

@@ -2,15 +2,20 @@ package io.millrace.security.sasl;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 
 /// The server side of PLAIN.
 public final class PlainServer implements ServerExchange {
-  private final BiPredicate<String, String> passwords;
+  private final Passwords passwords;
   private Optional<String> user = Optional.empty();
 
-  /// @param passwords whether a user has this password
-  public PlainServer(BiPredicate<String, String> passwords) {
+  /// Checks passwords.
+  @FunctionalInterface
+  public interface Passwords {
+    /// Whether a user has this password.
+    boolean test(String user, String password) throws LoginException;
+  }
+
+  public PlainServer(Passwords passwords) {
     this.passwords = passwords;
   }
 

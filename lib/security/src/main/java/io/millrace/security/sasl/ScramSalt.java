@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /// A salt and an iteration count, which a SCRAM server sends to any client that names a user. For
 /// an unknown user the server generates fake ones that look like those of real users.
@@ -18,7 +19,7 @@ public final class ScramSalt {
   /// @param isText whether they are a number in base 36, like those of Kafka's tools
   public record Form(int length, boolean isText, int iterations) {
     /// The format of the salts that Millrace's tools generate.
-    public static final Form DEFAULT = new Form(16, false, Scram.MIN_ITERATIONS);
+    public static final Form DEFAULT = new Form(25, true, Scram.MIN_ITERATIONS);
 
     public static Form of(ScramCredential credential) {
       String salt = new String(credential.salt(), StandardCharsets.ISO_8859_1);
@@ -49,6 +50,18 @@ public final class ScramSalt {
       salt.put(piece, 0, Math.min(piece.length, salt.remaining()));
     }
     return new ScramSalt(salt.array(), form.iterations());
+  }
+
+  /// Generates the salt of a new password. It is text, because some clients decode it as UTF-8.
+  public static byte[] random(LongSupplier entropy) {
+    ByteBuffer random = ByteBuffer.allocate(4 * Long.BYTES);
+    while (random.hasRemaining()) {
+      random.putLong(entropy.getAsLong());
+    }
+    // The first byte keeps the number long enough.
+    return Arrays.copyOf(
+        text(random.put(0, (byte) (random.get(0) | 0x80)).array(), Form.DEFAULT.length()),
+        Form.DEFAULT.length());
   }
 
   private static String key(Form form) {

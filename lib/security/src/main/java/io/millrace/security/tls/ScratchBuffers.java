@@ -2,32 +2,30 @@ package io.millrace.security.tls;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.Semaphore;
 
-/// Buffers that connections use while they write. An idle connection holds none.
+/// Buffers that connections use while they write. An idle connection holds none. Thousands may wait
+/// for their peers or for a disk, so only some get large ones.
 final class ScratchBuffers {
   /// Space for a few TLS records, so that one write sends several.
   static final int SIZE = 128 << 10;
 
-  private static final int MAX_KEPT = 32;
+  private static final int MAX_LARGE = 64;
 
   private final ConcurrentLinkedQueue<ByteBuffer> free = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger count = new AtomicInteger();
+  private final Semaphore unallocated = new Semaphore(MAX_LARGE);
 
-  ByteBuffer take() {
+  /// Returns a large buffer, or else one of `minBytes`.
+  ByteBuffer take(int minBytes) {
     ByteBuffer buffer = free.poll();
-    if (buffer == null) {
-      return ByteBuffer.allocate(SIZE);
-    }
-    count.decrementAndGet();
-    return buffer.clear();
+    return buffer != null
+        ? buffer.clear()
+        : ByteBuffer.allocate(unallocated.tryAcquire() ? SIZE : minBytes);
   }
 
   void give(ByteBuffer buffer) {
-    if (count.incrementAndGet() <= MAX_KEPT) {
+    if (buffer.capacity() == SIZE) {
       free.add(buffer);
-    } else {
-      count.decrementAndGet();
     }
   }
 }

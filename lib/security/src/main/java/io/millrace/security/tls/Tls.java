@@ -4,6 +4,7 @@ import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
 import io.millrace.host.Http;
+import io.millrace.host.Lane;
 import io.millrace.host.Net;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -125,6 +126,10 @@ public final class Tls {
 
   /// Wraps the server side of a connection. The first read performs the handshake.
   public TlsConnection accept(Net.Connection plain) {
+    return accept(plain, Lane.INLINE);
+  }
+
+  TlsConnection accept(Net.Connection plain, Lane handshakes) {
     SSLEngine engine = context().context().createSSLEngine();
     engine.setUseClientMode(false);
     SSLParameters parameters = settings.parameters(engine);
@@ -134,7 +139,7 @@ public final class Tls {
       case REQUIRED -> parameters.setNeedClientAuth(true);
     }
     engine.setSSLParameters(parameters);
-    return new TlsConnection(plain, engine, buffers, names);
+    return new TlsConnection(plain, engine, buffers, names, handshakes);
   }
 
   /// Wraps the client side of a connection. The first write performs the handshake.
@@ -147,7 +152,7 @@ public final class Tls {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
     }
     engine.setSSLParameters(parameters);
-    return new TlsConnection(plain, engine, buffers, NameCheck.ANY);
+    return new TlsConnection(plain, engine, buffers, NameCheck.ANY, Lane.INLINE);
   }
 
   /// These settings for an `https` request.
@@ -161,7 +166,12 @@ public final class Tls {
 
   /// Returns a network whose connections all use TLS.
   public Net over(Net plain) {
-    return new TlsNet(plain, this);
+    return over(plain, Lane.INLINE);
+  }
+
+  /// Like [#over(Net)], with a lane for the signatures of accepted connections.
+  public Net over(Net plain, Lane handshakes) {
+    return new TlsNet(plain, this, handshakes);
   }
 
   /// When this side's certificate expires.

@@ -2,6 +2,7 @@ package io.millrace.security.tls;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.host.Disk;
+import io.millrace.host.Lane;
 import io.millrace.host.Net;
 import io.millrace.host.Poller;
 import java.io.EOFException;
@@ -26,12 +27,17 @@ public final class TlsConnection implements Net.Connection {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
   private static final int HANDSHAKE_RECORD = 0x16;
   private static final int RECORDS_PER_READ = 2;
+
+  /// Nearly fills one TLS record.
+  private static final int MIN_FILE_READ_BYTES = 16_000;
+
   private static final String RENEWABLE_KEYS = "TLSv1.3";
 
   private final Net.Connection plain;
   private final SSLEngine engine;
   private final Tls.NameCheck names;
   private final ScratchBuffers buffers;
+  private final Lane handshakes;
 
   /// Held during the handshake.
   private final ReentrantLock handshaking = new ReentrantLock();
@@ -48,7 +54,12 @@ public final class TlsConnection implements Net.Connection {
   private volatile boolean isReady;
 
   TlsConnection(
-      Net.Connection plain, SSLEngine engine, ScratchBuffers buffers, Tls.NameCheck names) {
+      Net.Connection plain,
+      SSLEngine engine,
+      ScratchBuffers buffers,
+      Tls.NameCheck names,
+      Lane handshakes) {
+    this.handshakes = handshakes;
     this.names = names;
     this.plain = plain;
     this.engine = engine;
@@ -123,7 +134,7 @@ public final class TlsConnection implements Net.Connection {
     HandshakeStatus status = engine.getHandshakeStatus();
     while (true) {
       switch (status) {
-        case NEED_TASK -> status = runTasks();
+        case NEED_TASK -> status = handshakes.run(this::runTasks);
         case NEED_WRAP -> {
           send(NOTHING);
           status = engine.getHandshakeStatus();
@@ -292,7 +303,7 @@ public final class TlsConnection implements Net.Connection {
   /// Returns the number of bytes sent.
   @CanIgnoreReturnValue
   private long send(ByteBuffer... sources) throws IOException {
-    ByteBuffer encrypted = buffers.take();
+    ByteBuffer encrypted = buffers.take(engine.getSession().getPacketBufferSize());
     long sent = 0;
     try {
       while (true) {
@@ -328,7 +339,7 @@ public final class TlsConnection implements Net.Connection {
 
   @Override
   public void send(Disk.File file, long position, long count) throws IOException {
-    ByteBuffer content = buffers.take();
+    ByteBuffer content = buffers.take(MIN_FILE_READ_BYTES);
     try {
       long next = position;
       long end = position + count;

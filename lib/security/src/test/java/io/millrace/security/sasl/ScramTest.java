@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -121,5 +124,19 @@ class ScramTest {
           .as(message)
           .isInstanceOf(LoginException.class);
     }
+  }
+
+  @Test
+  void newSaltsAreTextInTheFormOfFakeOnes() {
+    for (LongSupplier entropy :
+        List.<LongSupplier>of(() -> 0, () -> -1, new SplittableRandom(1)::nextLong)) {
+      assertThat(new String(ScramSalt.random(entropy), StandardCharsets.UTF_8))
+          .matches("[1-9a-z][0-9a-z]{24}");
+    }
+    assertThat(
+            new String(
+                ScramSalt.fake(Scram.SHA_256, new byte[] {1}, "nobody", List.of()).bytes(),
+                StandardCharsets.UTF_8))
+        .matches("[1-9a-z][0-9a-z]{24}");
   }
 }

@@ -511,7 +511,8 @@ final class PartitionQueue {
     // A refusal promises that the record is not stored. A deleted topic may be undeleted with it.
     boolean isUndecided =
         batch.mayBeStored
-            && reason instanceof ClientException.Refused
+            && (reason instanceof ClientException.Refused
+                || reason instanceof ClientException.Aborted)
             && identity.transactionalId() == null;
     ClientException told =
         identity.failed(
