@@ -28,10 +28,16 @@ public final class Checkpoints {
     void addTo(Next next) throws IOException;
   }
 
+  /// Keeps a part of each checkpoint in a second file.
+  public interface Copy {
+    void update(List<CheckpointedLog> logs) throws IOException;
+  }
+
   private final Disk disk;
   private final Path path;
   private final DirectoryFailure failure;
   private final OpenLogs openLogs;
+  private final Copy copy;
 
   /// Held while a checkpoint is written; taken before the lock of any log.
   private final ReentrantLock writing = new ReentrantLock();
@@ -83,11 +89,13 @@ public final class Checkpoints {
       Path path,
       DirectoryFailure failure,
       Optional<DirectoryCheckpoint.Content> last,
-      OpenLogs openLogs) {
+      OpenLogs openLogs,
+      Copy copy) {
     this.disk = disk;
     this.path = path;
     this.failure = failure;
     this.openLogs = openLogs;
+    this.copy = copy;
     this.generation = new AtomicLong(last.isPresent() ? last.get().generation() : 0);
     this.hadUntracedDeletions = last.isPresent() && last.get().hasUntracedDeletions();
     if (last.isPresent()) {
@@ -401,6 +409,11 @@ public final class Checkpoints {
       gone.removeAll(next.gone());
     } finally {
       lock.unlock();
+    }
+    try {
+      copy.update(List.copyOf(next.states().values()));
+    } catch (DiskFullException e) {
+      hasChanged = true; // Deletions must go on, and the next checkpoint tries again.
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.millrace.storage.checkpoint;
 
 import io.millrace.host.Disk;
-import io.millrace.storage.file.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -23,19 +22,16 @@ public final class CompactedOffset {
   /// The offset; 0 if it is not known.
   public static long read(Disk disk, Path log) {
     try {
-      String text = SmallFile.readText(disk, log.resolve(FILE)).orElse("");
-      return Math.max(0, Long.parseLong(text.strip()));
-    } catch (NumberFormatException missingOrDamaged) {
-      return 0;
+      return OffsetFile.read(disk, log.resolve(FILE));
     } catch (IOException e) {
       LOG.warn("{}: the whole log counts as dirty: {}", log, e.toString());
       return 0;
     }
   }
 
-  /// Need not be durable: a partly written number only causes extra reading.
+  /// Need not be durable: a damaged file only causes extra reading.
   public static void write(Disk disk, Path log, long offset) throws IOException {
-    SmallFile.replaceLazily(disk, log.resolve(FILE), offset + "\n");
+    OffsetFile.write(disk, log.resolve(FILE), offset);
   }
 
   public static void forget(Disk disk, Path log) throws IOException {

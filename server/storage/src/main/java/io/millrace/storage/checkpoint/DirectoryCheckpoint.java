@@ -81,7 +81,7 @@ public final class DirectoryCheckpoint {
 
   /// Sets [Content#hasUntracedDeletions] in the existing file, durably. That needs no space.
   static void markUntracedDeletions(Disk disk, Path directory) throws IOException {
-    ByteBuffer bytes = SmallFile.read(disk, directory.resolve(FILE)).orElse(null);
+    ByteBuffer bytes = SmallFile.readChecksummed(disk, directory.resolve(FILE)).orElse(null);
     Content content = bytes == null ? null : decode(bytes).orElse(null);
     if (bytes == null || content == null || !content.knowsJournal()) {
       return;
@@ -118,7 +118,7 @@ public final class DirectoryCheckpoint {
 
   /// Empty if the file is missing or damaged. [Disk#exists] tells which.
   public static Optional<Content> read(Disk disk, Path directory) throws IOException {
-    Optional<ByteBuffer> bytes = SmallFile.read(disk, directory.resolve(FILE));
+    Optional<ByteBuffer> bytes = SmallFile.readChecksummed(disk, directory.resolve(FILE));
     if (bytes.isPresent() && isIntact(bytes.get())) {
       LaterFormatException.check(directory.resolve(FILE), bytes.get().getShort(4), VERSION);
     }

@@ -106,7 +106,7 @@ final class AgeScan {
     if (!batch.next() || !batch.isCrcValid()) {
       throw new DamagedBatchException(segment, position);
     }
-    try (RecordCursor records = batch.records(DecompressionLimit.UNLIMITED)) {
+    try (RecordCursor records = batch.records(DecompressionLimit.WITHIN_HEAP)) {
       while (records.next()) {
         if (!records.hasValue() && records.offset() != lastOffset) {
           return true;

@@ -151,7 +151,7 @@ final class Compaction {
 
   /// Returns the first offset whose key did not fit into the table; -1 if all keys fit.
   private static long collect(LatestOffsets latest, long from, BatchCursor batch) {
-    try (RecordCursor records = batch.records(DecompressionLimit.UNLIMITED)) {
+    try (RecordCursor records = batch.records(DecompressionLimit.WITHIN_HEAP)) {
       while (records.next()) {
         if (records.hasKey()
             && records.offset() >= from

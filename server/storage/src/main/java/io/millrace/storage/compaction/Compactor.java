@@ -211,7 +211,8 @@ public final class Compactor {
       return true;
     } catch (InvalidBatchException e) {
       backoffUntil.put(log, Deadline.NEVER);
-      LOG.error("{} is not compacted any more, because it is damaged: {}", log, e.getMessage());
+      LOG.error(
+          "{} is not compacted any more, because a batch cannot be read: {}", log, e.getMessage());
       return true;
     } catch (IOException e) {
       home.failure().throwIfHappened();

@@ -26,7 +26,7 @@ final class CleanShutdown {
   /// Removes the mark. Returns its epoch, or [#NONE] if there was no readable mark.
   static long take(Disk disk, Path directory) throws IOException {
     Path file = directory.resolve(FILE);
-    Optional<String> text = SmallFile.readText(disk, file);
+    Optional<String> text = SmallFile.readDispensable(disk, file);
     if (text.isEmpty()) {
       return NONE;
     }

@@ -104,6 +104,7 @@ public final class DeletedLogs {
             LogNames.departing(
                 partition, topicId.mostSignificantBits(), topicId.leastSignificantBits(), SUFFIX));
     disk.rename(path, kept);
+    loader.forgetDeparted(partition);
     paths.put(key, kept);
     home.checkpoints().noteGone(partition);
   }

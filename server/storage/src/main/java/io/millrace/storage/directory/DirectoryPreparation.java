@@ -12,6 +12,7 @@ import io.millrace.storage.recovery.SegmentTails;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ final class DirectoryPreparation {
   private final JournalPlace journal;
   private final MetaProperties meta;
   private final SegmentTails tails;
+  private final List<Path> siblings;
   private final ReentrantLock lock = new ReentrantLock();
 
   /// Why the last attempt failed.
@@ -49,7 +51,9 @@ final class DirectoryPreparation {
       Host host,
       JournalPlace journal,
       MetaProperties meta,
-      Optional<DirectoryCheckpoint.Content> checkpoint) {
+      Optional<DirectoryCheckpoint.Content> checkpoint,
+      List<Path> siblings) {
+    this.siblings = siblings;
     this.host = host;
     this.journal = journal;
     this.directory = journal.logDirectory();
@@ -112,7 +116,7 @@ final class DirectoryPreparation {
     try {
       meta.writeIfMissing(host.disk(), directory);
       tryMarkFormat();
-      JournalReplay.Result replayed = JournalReplay.run(host, directory, checkpoint);
+      JournalReplay.Result replayed = JournalReplay.run(host, directory, checkpoint, siblings);
       wasJournalDamaged |= replayed.wasDamaged();
       tails.force(replayed.written());
       journal.prepare(host.disk());

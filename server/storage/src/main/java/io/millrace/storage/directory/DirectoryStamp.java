@@ -2,6 +2,7 @@ package io.millrace.storage.directory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
+import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.file.SmallFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,7 +57,14 @@ final class DirectoryStamp {
 
   static DirectoryStamp read(Disk disk, Path directory) throws IOException {
     Path path = directory.resolve(FILE);
-    ByteBuffer bytes = SmallFile.read(disk, path).orElse(ByteBuffer.allocate(0));
+    if (disk.exists(path)) {
+      try (PartlyReadableFile file = PartlyReadableFile.open(disk, path)) {
+        if (file.findDamageEnd() > 0) {
+          file.replaceByCopy();
+        }
+      }
+    }
+    ByteBuffer bytes = SmallFile.readChecksummed(disk, path).orElse(ByteBuffer.allocate(0));
     long sequence = 0;
     long stamp = NONE;
     long recorded = NONE;

@@ -146,7 +146,7 @@ final class Housekeeping {
         noteDeletions();
       }
     }
-    home.deletions().runDue();
+    home.deletions().runDue(this::noteDeletions);
     home.flusher().retryStalled();
     // Kafka's checkpoints in a directory without an identity would make it look like Kafka's.
     preparation.finish();

@@ -23,9 +23,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,8 +61,6 @@ public final class LogDirectories implements Closeable {
   /// The directories chosen for re-creating replicas, until their logs exist.
   private final Map<TopicPartition, LogDirectory> chosen = new HashMap<>();
 
-  private final Set<Uuid> rolledBack = ConcurrentHashMap.newKeySet();
-
   /// Where a replica is.
   public sealed interface Home {
     /// In this directory. Its log may still have to be created.
@@ -91,7 +90,7 @@ public final class LogDirectories implements Closeable {
       Host host, Path metadataPath, List<Path> paths, LogDirectoryOptions given)
       throws IOException {
     LogDirectoryOptions options = given.withBudgets();
-    LogDirectory metadata = LogDirectory.open(host, metadataPath, options);
+    LogDirectory metadata = LogDirectory.open(host, metadataPath, options, true, paths);
     List<LogDirectory> opened = new ArrayList<>();
     List<Path> unopened = new ArrayList<>();
     try {
@@ -100,24 +99,25 @@ public final class LogDirectories implements Closeable {
         if (path.equals(metadataPath)) {
           opened.add(metadata);
         } else {
-          openOther(host, path, same).ifPresentOrElse(opened::add, () -> unopened.add(path));
+          openOther(host, path, same, paths).ifPresentOrElse(opened::add, () -> unopened.add(path));
         }
       }
     } catch (IOException | RuntimeException e) {
       opened.remove(metadata);
       opened.add(metadata);
-      closeAll(opened, e);
+      closeAll(opened).forEach(e::addSuppressed);
       throw e;
     }
+    MovedLogs.find(opened.stream().map(LogDirectory::moved).toList());
     LogDirectories directories = new LogDirectories(metadata, opened, unopened);
     directories.endWithoutThem(host);
     return directories;
   }
 
-  private static Optional<LogDirectory> openOther(Host host, Path path, LogDirectoryOptions options)
-      throws IOException {
+  private static Optional<LogDirectory> openOther(
+      Host host, Path path, LogDirectoryOptions options, List<Path> all) throws IOException {
     try {
-      return Optional.of(LogDirectory.open(host, path, options, false));
+      return Optional.of(LogDirectory.open(host, path, options, false, all));
     } catch (LogDirectoryException e) {
       if (!e.isDiskFailure()) {
         throw e;
@@ -211,13 +211,24 @@ public final class LogDirectories implements Closeable {
   }
 
   /// Notes that the controller has found a directory older than the cluster last saw it.
-  public void noteRolledBack(Uuid directoryId) {
-    rolledBack.add(directoryId);
+  public void noteRolledBack(LogDirectory directory) {
+    directory.rollback().set();
   }
 
-  /// Whether [#noteRolledBack] was called for this directory since the node started.
+  /// Whether [#noteRolledBack] was called for this directory, and the node has not restarted since
+  /// [#settleRollbacks].
   public boolean isRolledBack(Uuid directoryId) {
-    return rolledBack.contains(directoryId);
+    return opened.stream()
+        .anyMatch(each -> each.rollback().isSet() && each.directoryId().equals(directoryId));
+  }
+
+  /// Lets the next start forget the rollbacks, if all replicas have acted on them.
+  public void settleRollbacks(BooleanSupplier areHandled) {
+    for (LogDirectory directory : online()) {
+      if (directory.rollback().hasFile() && areHandled.getAsBoolean()) {
+        directory.rollback().deleteFile();
+      }
+    }
   }
 
   /// Calls `callback` whenever a directory fails.
@@ -445,20 +456,24 @@ public final class LogDirectories implements Closeable {
   /// Closes all directories cleanly, each as far as it still works.
   @Override
   public void close() throws IOException {
-    IOException failure = new IOException("not all log directories were closed cleanly");
-    closeAll(all(), failure);
-    if (failure.getSuppressed().length > 0) {
-      throw failure;
+    List<IOException> failures = closeAll(all());
+    if (!failures.isEmpty()) {
+      throw new IOException(
+          "not all log directories were closed cleanly: "
+              + failures.stream().map(IOException::getMessage).collect(Collectors.joining("; ")),
+          failures.getFirst());
     }
   }
 
-  private static void closeAll(List<LogDirectory> directories, Exception failure) {
+  private static List<IOException> closeAll(List<LogDirectory> directories) {
+    List<IOException> failures = new ArrayList<>();
     for (LogDirectory directory : directories) {
       try {
         directory.close();
       } catch (IOException e) {
-        failure.addSuppressed(e);
+        failures.add(e);
       }
     }
+    return failures;
   }
 }

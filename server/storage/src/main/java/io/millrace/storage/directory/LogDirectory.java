@@ -31,6 +31,7 @@ import io.millrace.storage.health.LogDirectoryException;
 import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.LogHome;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.ReadGates;
 import io.millrace.storage.log.TruncatedRecords;
 import io.millrace.storage.recovery.JournalReplay;
 import io.millrace.storage.repair.LogRepairs;
@@ -76,6 +77,7 @@ public final class LogDirectory implements Closeable {
   private final FutureLogs futures;
   private final DeletedLogs deleted;
   private final DirectoryStamp stamp;
+  private final RollbackMark rollback;
   private final DirectoryWatch watch;
   private final Map<TopicPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
 
@@ -94,7 +96,7 @@ public final class LogDirectory implements Closeable {
   /// The host as the logs see it, and the layer of its disk that counts calls.
   private record Disks(Host host, WatchedDisk watched) {
     static Disks of(Host node, OpenFiles openFiles) {
-      WatchedDisk watched = new WatchedDisk(node.disk());
+      WatchedDisk watched = new WatchedDisk(node.disk(), node.tasks());
       return new Disks(node.with(new CachingDisk(watched, openFiles)), watched);
     }
   }
@@ -117,7 +119,9 @@ public final class LogDirectory implements Closeable {
     this.stamp = stamp;
     DirectoryFailure failure = new DirectoryFailure(path, host.tasks());
     DurableNames names = new DurableNames(disk, path);
-    this.checkpoints = new Checkpoints(disk, path, failure, checkpoint, this::addOpenLogs);
+    this.checkpoints =
+        new Checkpoints(
+            disk, path, failure, checkpoint, this::addOpenLogs, new StartOffsetCopies(disk, path));
     DirectoryHealth health =
         new DirectoryHealth(
             path,
@@ -127,8 +131,8 @@ public final class LogDirectory implements Closeable {
     this.home =
         new LogHome(
             host,
+            ReadGates.of(host.tasks()),
             health,
-            names,
             new Deletions(host, checkpoints::noteUntracedDeletions),
             new Flusher(
                 host,
@@ -145,6 +149,7 @@ public final class LogDirectory implements Closeable {
             home, preparation.journal(), disks.watched(), stamp, options.limits().stallTimeout());
     this.loader =
         new LogLoader(home, path, options.maxProducersPerPartition(), knownOffsets, preparation);
+    this.rollback = new RollbackMark(home, path);
     this.futures = new FutureLogs(home, path, loader);
     this.deleted = new DeletedLogs(home, path, loader);
     this.housekeeping =
@@ -170,6 +175,13 @@ public final class LogDirectory implements Closeable {
   ///   there is space for the startup writes
   public static LogDirectory open(
       Host node, Path path, LogDirectoryOptions given, boolean needsRoom) throws IOException {
+    return open(node, path, given, needsRoom, List.of());
+  }
+
+  /// @param all the log directories of the node
+  static LogDirectory open(
+      Host node, Path path, LogDirectoryOptions given, boolean needsRoom, List<Path> all)
+      throws IOException {
     LogDirectoryOptions options = given.withBudgets();
     Disks disks = Disks.of(node, options.budgets().openFiles());
     Host host = disks.host();
@@ -185,7 +197,13 @@ public final class LogDirectory implements Closeable {
               .journalRoot()
               .map(root -> JournalPlace.below(root, path, meta.directoryId()))
               .orElse(JournalPlace.in(path));
-      DirectoryPreparation preparation = new DirectoryPreparation(host, place, meta, checkpoint);
+      DirectoryPreparation preparation =
+          new DirectoryPreparation(
+              host,
+              place,
+              meta,
+              checkpoint,
+              all.stream().filter(other -> !other.equals(path)).toList());
       prepare(preparation, path, needsRoom);
       LogLoader.KnownOffsets offsets =
           checkpoint.isPresent()
@@ -235,6 +253,7 @@ public final class LogDirectory implements Closeable {
 
   private void begin() throws IOException {
     checkpoints.begin();
+    rollback.load();
     cleanShutdownEpoch = CleanShutdown.take(disk, path);
     closingEpoch = cleanShutdownEpoch;
     // The last process may have been killed before it made its changes durable.
@@ -323,6 +342,10 @@ public final class LogDirectory implements Closeable {
     return disk;
   }
 
+  RollbackMark rollback() {
+    return rollback;
+  }
+
   DirectoryWatch watch() {
     return watch;
   }
@@ -370,6 +393,10 @@ public final class LogDirectory implements Closeable {
   /// Starts repairing logs that are in use. Call once.
   public void repairFrom(OtherReplicas others) {
     repairs.start(others);
+  }
+
+  MovedLogs moved() {
+    return loader.moved();
   }
 
   public LogHome home() {
@@ -522,11 +549,13 @@ public final class LogDirectory implements Closeable {
     if (disk.exists(path.resolve(partition.toString()))) {
       try {
         Path renamed = loader.rename(partition, LogNames.DELETED_DIRECTORY);
+        loader.forgetDeparted(partition);
         home.deletions()
             .addDirectory(renamed, log == null ? 0 : log.config().retention().fileDeleteDelayMs());
       } catch (DiskFullException e) {
         // There is no space even for a rename.
         Deletions.remove(disk, path.resolve(partition.toString()));
+        loader.forgetDeparted(partition);
       }
     }
     home.truncated().remove(partition, home.deletions());

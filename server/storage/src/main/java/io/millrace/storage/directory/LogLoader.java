@@ -7,6 +7,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.CompactedOffset;
+import io.millrace.storage.checkpoint.StartOffset;
 import io.millrace.storage.checkpoint.SwapMark;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
@@ -43,6 +44,7 @@ final class LogLoader {
   private final KnownOffsets knownOffsets;
   private final DirectoryPreparation preparation;
   private final Strays strays;
+  private final MovedLogs moved;
 
   /// The logs whose truncation or swap was interrupted by a crash. The last checkpoint does not
   /// match them, and a marker file in their directories says so.
@@ -61,6 +63,7 @@ final class LogLoader {
     this.knownOffsets = knownOffsets;
     this.preparation = preparation;
     this.strays = new Strays(disk, directory);
+    this.moved = new MovedLogs(home, directory);
   }
 
   /// The offsets from Kafka's checkpoints, for a directory without a checkpoint of our own: where
@@ -87,6 +90,10 @@ final class LogLoader {
     return strays;
   }
 
+  MovedLogs moved() {
+    return moved;
+  }
+
   boolean wasJournalDamaged() {
     return preparation.wasJournalDamaged();
   }
@@ -107,7 +114,7 @@ final class LogLoader {
       throws IOException {
     prepare();
     Path path = directory.resolve(partition.toString());
-    CheckpointedLog state = known;
+    CheckpointedLog state = moved.contains(partition) ? null : known;
     Uuid found = topicId;
     boolean isThere = disk.exists(path);
     if (state != null) {
@@ -219,11 +226,11 @@ final class LogLoader {
       return LogRecovery.create(disk, path, maxProducers, nowMs);
     }
     long startOffset =
-        state == null ? knownOffsets.starts().getOrDefault(partition, 0L) : state.offsets().start();
+        state == null ? startWithoutCheckpoint(partition, path) : state.offsets().start();
     boolean wasSwapping = SwapMark.isIn(disk, path);
     CheckpointedLog known = wasSwapping ? SwapMark.finish(disk, path, state) : state;
     if (isThere) {
-      RestoredSegments.restoreAll(disk, path);
+      RestoredSegments.restoreAll(disk, path, config);
     }
     boolean wasBeingCut = disk.exists(path.resolve(LogNames.BEING_TRUNCATED));
     if (wasBeingCut || wasSwapping) {
@@ -261,9 +268,18 @@ final class LogLoader {
     return opened;
   }
 
+  private long startWithoutCheckpoint(TopicPartition partition, Path path) throws IOException {
+    long known =
+        moved.contains(partition)
+            ? moved.startOffset(partition, PartitionMetadata.read(disk, path).orElse(Uuid.ZERO))
+            : knownOffsets.starts().getOrDefault(partition, 0L);
+    return Math.max(known, StartOffset.read(disk, path));
+  }
+
   /// Called once a loaded log is part of the directory. If the log has a marker file, this writes a
   /// matching checkpoint and removes the marker.
   void settle(TopicPartition partition) throws IOException {
+    moved.settle(partition);
     if (marked.remove(partition)) {
       LogMarks.settle(home, directory.resolve(partition.toString()));
     }
@@ -303,6 +319,22 @@ final class LogLoader {
     Path renamed = rename(partition, LogNames.STRAY_DIRECTORY);
     strays.add(renamed, home.checkpoints().state(partition));
     LOG.warn("{} was set aside as {}: {}", partition, renamed.getFileName(), why);
+  }
+
+  /// Tells the journal that a log was removed on purpose, so that a replay does not miss it.
+  void forgetDeparted(TopicPartition partition) throws IOException {
+    Path path = directory.resolve(partition.toString());
+    try {
+      if (home.flusher().hasEntries(path)) {
+        disk.forceDirectory(
+            directory); // or a crash could bring the log back without its last records
+        home.flusher().forget(path);
+      }
+    } catch (DiskFullException e) {
+      LOG.debug("no space to note in the journal that {} is gone", path, e);
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
   }
 
   /// Gives the directory of a partition a unique name with this suffix.

@@ -32,20 +32,15 @@ public final class OffsetCheckpoint {
 
   private OffsetCheckpoint() {}
 
-  /// Writes all checkpoints for the logs that are open.
+  /// Writes the other checkpoints, for the logs that are open.
   static void writeAll(Disk disk, Path directory, List<PartitionLog> logs) throws IOException {
     TreeMap<TopicPartition, Long> recoveryPoints = new TreeMap<>();
-    TreeMap<TopicPartition, Long> startOffsets = new TreeMap<>();
     TreeMap<TopicPartition, Long> highWatermarks = new TreeMap<>();
     for (PartitionLog log : logs) {
       recoveryPoints.put(log.partition(), log.flushedOffset());
       highWatermarks.put(log.partition(), log.view().knownHighWatermark());
-      if (log.logStartOffset() > log.view().segments().first().baseOffset()) {
-        startOffsets.put(log.partition(), log.logStartOffset());
-      }
     }
     write(disk, directory, RECOVERY_POINTS, recoveryPoints);
-    write(disk, directory, LOG_START_OFFSETS, startOffsets);
     write(disk, directory, HIGH_WATERMARKS, highWatermarks);
   }
 
@@ -67,7 +62,8 @@ public final class OffsetCheckpoint {
   /// Reads the offsets. Empty if the file is missing, or any part of it is not in this format.
   public static Optional<Map<TopicPartition, Long>> read(Disk disk, Path directory, String file)
       throws IOException {
-    return SmallFile.readText(disk, directory.resolve(file)).flatMap(OffsetCheckpoint::parse);
+    return SmallFile.readDispensable(disk, directory.resolve(file))
+        .flatMap(OffsetCheckpoint::parse);
   }
 
   private static Optional<Map<TopicPartition, Long>> parse(String text) {

@@ -23,6 +23,7 @@ public final class BatchHeader {
   private static final int RECORD_COUNT = 57;
   private static final int TRANSACTIONAL_FLAG = 0x10;
   private static final int CONTROL_FLAG = 0x20;
+  private static final int CODEC_BITS = 7;
 
   /// The position of the first byte that the checksum covers.
   public static final int CHECKED_FROM = 21;
@@ -120,6 +121,10 @@ public final class BatchHeader {
 
   public static boolean isControl(ByteBuffer buffer, int at) {
     return (buffer.getShort(at + CHECKED_FROM) & CONTROL_FLAG) != 0;
+  }
+
+  public static boolean isCompressed(ByteBuffer buffer, int at) {
+    return (buffer.getShort(at + CHECKED_FROM) & CODEC_BITS) != 0;
   }
 
   /// Whether the bytes could be the header of a batch that begins at or after `expectedOffset`. If

@@ -41,7 +41,7 @@ public final class PartitionMetadata {
   /// The topic id; empty if the file is missing, torn or damaged.
   public static Optional<Uuid> read(Disk disk, Path directory) throws IOException {
     Optional<String> text =
-        SmallFile.readText(disk, directory.resolve(LogNames.PARTITION_METADATA));
+        SmallFile.readDispensable(disk, directory.resolve(LogNames.PARTITION_METADATA));
     if (text.isEmpty() || !text.get().startsWith(PREFIX)) {
       return Optional.empty();
     }

@@ -40,11 +40,17 @@ public final class SmallFile {
 
   private static void replace(Disk disk, Path path, ByteBuffer content, boolean isForced)
       throws IOException {
+    replace(disk, path, file -> file.write(content, 0), isForced);
+  }
+
+  /// Replaces a file by what `writer` writes. The caller forces the directory.
+  static void replace(Disk disk, Path path, Disk.Borrower writer, boolean isForced)
+      throws IOException {
     Path temporary = path.resolveSibling(path.getFileName() + LogNames.TEMPORARY);
     try {
       try (Disk.File file = disk.open(temporary, Disk.OpenMode.CREATE_IF_MISSING)) {
         file.truncate(0);
-        file.write(content, 0);
+        writer.accept(file);
         if (isForced) {
           file.force();
         }
@@ -62,11 +68,17 @@ public final class SmallFile {
 
   /// The content of a file, empty if there is no such file.
   public static Optional<ByteBuffer> read(Disk disk, Path path) throws IOException {
+    return read(disk, path, false);
+  }
+
+  private static Optional<ByteBuffer> read(Disk disk, Path path, boolean detectsDamage)
+      throws IOException {
     // Most marker files of a log are absent, and an exception for each would slow startup.
     if (!disk.exists(path)) {
       return Optional.empty();
     }
-    try (Disk.File file = disk.openReadOnly(path)) {
+    try (Disk.File file =
+        detectsDamage ? PartlyReadableFile.open(disk, path) : disk.openReadOnly(path)) {
       long size = file.size();
       if (size > MAX_BYTES) {
         throw new IOException(path + " has " + size + " bytes: not a file of a log directory");
@@ -79,8 +91,19 @@ public final class SmallFile {
     }
   }
 
+  /// Reads a file whose checksum the caller verifies. An unreadable sector then counts as damage.
+  public static Optional<ByteBuffer> readChecksummed(Disk disk, Path path) throws IOException {
+    return read(disk, path, true);
+  }
+
   public static Optional<String> readText(Disk disk, Path path) throws IOException {
     return read(disk, path).map(bytes -> StandardCharsets.UTF_8.decode(bytes).toString());
+  }
+
+  /// Reads a file that the caller can do without, and ignores if it is damaged. An unreadable
+  /// sector then counts as damage.
+  public static Optional<String> readDispensable(Disk disk, Path path) throws IOException {
+    return read(disk, path, true).map(bytes -> StandardCharsets.UTF_8.decode(bytes).toString());
   }
 
   public static Path directoryOf(Path path) {

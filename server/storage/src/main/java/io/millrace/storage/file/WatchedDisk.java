@@ -1,7 +1,10 @@
 package io.millrace.storage.file;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.host.Disk;
 import io.millrace.host.ForwardingDisk;
+import io.millrace.host.Lane;
+import io.millrace.host.Tasks;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,12 +12,48 @@ import java.nio.file.Path;
 
 /// The disk of a log directory, with a count of pending calls. Fsyncs are counted separately: no
 /// log lock is held during one, so a hanging fsync blocks less than a hanging read or write.
+///
+/// Each disk has its own [Lane]s, so that a slow one delays no other, and small calls pass the
+/// readers of old records.
 public final class WatchedDisk extends ForwardingDisk {
+  private static final int LANE_WIDTH = 16;
+  private static final int SMALL_READ_BYTES = 32 << 10;
+
+  private final Lane largeReadLane;
+  private final Lane callLane;
+  private final Lane forceLane;
   private final PendingCalls forces = new PendingCalls();
   private final PendingCalls others = new PendingCalls();
 
-  public WatchedDisk(Disk disk) {
+  public WatchedDisk(Disk disk, Tasks tasks) {
     super(disk);
+    this.largeReadLane = tasks.newLane(LANE_WIDTH);
+    this.callLane = tasks.newLane(LANE_WIDTH);
+    this.forceLane = tasks.newLane(LANE_WIDTH);
+  }
+
+  @CanIgnoreReturnValue
+  private static <T> T call(PendingCalls pending, Lane lane, Lane.Work<T, IOException> work)
+      throws IOException {
+    return lane.run(
+        () -> {
+          PendingCalls.Tick call = pending.begin();
+          try {
+            return work.run();
+          } finally {
+            call.end();
+          }
+        });
+  }
+
+  private static void run(PendingCalls pending, Lane lane, Helpers.Job job) throws IOException {
+    call(
+        pending,
+        lane,
+        () -> {
+          job.run();
+          return true;
+        });
   }
 
   public PendingCalls forces() {
@@ -27,62 +66,32 @@ public final class WatchedDisk extends ForwardingDisk {
 
   @Override
   public File open(Path path, OpenMode mode) throws IOException {
-    PendingCalls.Tick call = others.begin();
-    try {
-      return new WatchedFile(super.open(path, mode));
-    } finally {
-      call.end();
-    }
+    return call(others, callLane, () -> new WatchedFile(super.open(path, mode)));
   }
 
   @Override
   public File openReadOnly(Path path) throws IOException {
-    PendingCalls.Tick call = others.begin();
-    try {
-      return new WatchedFile(super.openReadOnly(path));
-    } finally {
-      call.end();
-    }
+    return call(others, callLane, () -> new WatchedFile(super.openReadOnly(path)));
   }
 
   @Override
   public void createDirectories(Path directory) throws IOException {
-    PendingCalls.Tick call = others.begin();
-    try {
-      super.createDirectories(directory);
-    } finally {
-      call.end();
-    }
+    run(others, callLane, () -> super.createDirectories(directory));
   }
 
   @Override
   public void rename(Path from, Path to) throws IOException {
-    PendingCalls.Tick call = others.begin();
-    try {
-      super.rename(from, to);
-    } finally {
-      call.end();
-    }
+    run(others, callLane, () -> super.rename(from, to));
   }
 
   @Override
   public void delete(Path path) throws IOException {
-    PendingCalls.Tick call = others.begin();
-    try {
-      super.delete(path);
-    } finally {
-      call.end();
-    }
+    run(others, callLane, () -> super.delete(path));
   }
 
   @Override
   public void forceDirectory(Path directory) throws IOException {
-    PendingCalls.Tick call = forces.begin();
-    try {
-      super.forceDirectory(directory);
-    } finally {
-      call.end();
-    }
+    run(forces, forceLane, () -> super.forceDirectory(directory));
   }
 
   private final class WatchedFile implements File {
@@ -94,42 +103,25 @@ public final class WatchedDisk extends ForwardingDisk {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-      PendingCalls.Tick call = others.begin();
-      try {
-        return file.read(target, position);
-      } finally {
-        call.end();
-      }
+      return call(
+          others,
+          target.remaining() > SMALL_READ_BYTES ? largeReadLane : callLane,
+          () -> file.read(target, position));
     }
 
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
-      PendingCalls.Tick call = others.begin();
-      try {
-        file.write(source, position);
-      } finally {
-        call.end();
-      }
+      run(others, callLane, () -> file.write(source, position));
     }
 
     @Override
     public void truncate(long size) throws IOException {
-      PendingCalls.Tick call = others.begin();
-      try {
-        file.truncate(size);
-      } finally {
-        call.end();
-      }
+      run(others, callLane, () -> file.truncate(size));
     }
 
     @Override
     public void force() throws IOException {
-      PendingCalls.Tick call = forces.begin();
-      try {
-        file.force();
-      } finally {
-        call.end();
-      }
+      run(forces, forceLane, () -> file.force());
     }
 
     @Override

@@ -2,16 +2,20 @@ package io.millrace.storage.file;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The memory outside the heap in which appended bytes wait to be written to their segments. All
 /// log directories of a node share it. Chunks are allocated as the load needs them, up to a limit.
 public final class WriteBuffers {
   public static final int CHUNK_BYTES = 16 << 10;
 
+  private static final Logger LOG = LoggerFactory.getLogger(WriteBuffers.class);
   private static final int CHUNKS_PER_SLAB = 16;
 
   private static final int STAGING_BYTES = 1 << 20;
@@ -63,6 +67,20 @@ public final class WriteBuffers {
     return ByteBuffer.allocateDirect(size + 2 * Disk.DIRECT_BLOCK_BYTES)
         .alignedSlice(Disk.DIRECT_BLOCK_BYTES)
         .slice(0, size);
+  }
+
+  /// Like [#aligned], but takes memory beyond the JVM's limit if that is reached, and never frees
+  /// it. This is for the few buffers of a journal, which grow in the middle of an append.
+  public static ByteBuffer essential(int size) {
+    try {
+      return aligned(size);
+    } catch (OutOfMemoryError e) {
+      LOG.warn(
+          "The journal takes {} bytes beyond -XX:MaxDirectMemorySize, which is too small: {}",
+          size,
+          e.getMessage());
+      return Arena.global().allocate(size, Disk.DIRECT_BLOCK_BYTES).asByteBuffer();
+    }
   }
 
   /// Returns a buffer of whole blocks for one read or write of a file. If many are in progress, it

@@ -10,7 +10,7 @@ public interface FlushedLog {
   <T> T locked(BiFunction<FlushSteps, LogSegments, T> step);
 
   /// Notifies the log that its flush point has advanced. Called without its lock.
-  void onFlushed();
+  void onFlushed(Wakeups wakeups);
 
   /// Like [#locked], without a result.
   default void change(BiConsumer<FlushSteps, LogSegments> step) {

@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
 public final class Flusher {
   private static final Logger LOG = LoggerFactory.getLogger(Flusher.class);
 
+  private final DurableNames names;
   private final Clock clock;
   private final DirectoryFailure failure;
   private final Optional<Journal> journal;
@@ -60,7 +61,8 @@ public final class Flusher {
   private final Tasks.Task task;
   private final AtomicReference<DirectoryWork> work = new AtomicReference<>(DirectoryWork.NONE);
 
-  /// Used by the task that has the turn.
+  // Used by the task that has the turn.
+  private final Wakeups wakeups = new Wakeups();
   private boolean isJournalFull;
 
   /// Starts the flusher. Without a journal, all flushes force the segments.
@@ -71,6 +73,7 @@ public final class Flusher {
       Optional<Journal> journal,
       WriteBuffers buffers,
       DirectoryLoad.Options options) {
+    this.names = names;
     this.clock = host.clock();
     this.failure = health.failure();
     this.journal = journal;
@@ -148,9 +151,10 @@ public final class Flusher {
       if (!isWritten || flush.isDropped) {
         flush.log.change((log, segments) -> log.forceInstead(flush, segments));
       } else if (flush.term.advance(flush.end)) {
-        flush.log.onFlushed();
+        flush.log.onFlushed(wakeups);
       }
     }
+    wakeups.run();
     count(
         DirectoryWork.flushed(clock.nanos() - begin)
             .plus(DirectoryWork.journaled(written - begin)));
@@ -208,6 +212,11 @@ public final class Flusher {
     forcer.force(log);
   }
 
+  /// Whether a replay of the journal would write to a log.
+  public boolean hasEntries(Path log) {
+    return journal.isPresent() && journal.get().hasEntries(log);
+  }
+
   /// Invalidates the journal entries of a log, because the log was truncated or its directory name
   /// is about to be reused. May be called under the log's lock.
   public void forget(Path log) throws IOException {
@@ -242,5 +251,9 @@ public final class Flusher {
     if (journal.isPresent()) {
       journal.get().delete();
     }
+  }
+
+  public DurableNames names() {
+    return names;
   }
 }

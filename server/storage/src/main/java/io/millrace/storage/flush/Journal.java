@@ -46,7 +46,7 @@ public final class Journal {
   /// A smaller file is not padded to blocks, which would fill it with a few frames.
   private static final int MIN_ALIGNED_FILE_BYTES = 64 << 10;
 
-  private static final ByteBuffer ZEROS = WriteBuffers.aligned(256 << 10).asReadOnlyBuffer();
+  private static final ByteBuffer ZEROS = WriteBuffers.essential(256 << 10).asReadOnlyBuffer();
 
   /// The maximum size of one write.
   private static final int MAX_FRAME_BYTES = 2 << 20;
@@ -336,6 +336,15 @@ public final class Journal {
     }
   }
 
+  boolean hasEntries(Path log) {
+    lock.lock();
+    try {
+      return halves.stream().anyMatch(half -> half.directories.contains(log));
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Durably invalidates all entries of the log in a directory, because the log was truncated or
   /// its directory name is about to be reused. No flush of the log that began before this call is
   /// written after it.
@@ -362,7 +371,7 @@ public final class Journal {
 
   @GuardedBy("lock")
   private boolean forgetSegments(Path log, long end) throws IOException {
-    if (halves.stream().noneMatch(half -> half.directories.contains(log))) {
+    if (!hasEntries(log)) {
       return false;
     }
     JournalFrame next = open();

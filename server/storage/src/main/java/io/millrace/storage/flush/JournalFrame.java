@@ -63,7 +63,7 @@ public final class JournalFrame {
   JournalFrame(int capacity, int blockBytes) {
     this.capacity = capacity;
     this.blockBytes = blockBytes;
-    this.buffer = WriteBuffers.aligned(Math.min(capacity, INITIAL_BYTES));
+    this.buffer = WriteBuffers.essential(Math.min(capacity, INITIAL_BYTES));
     clear();
   }
 
@@ -147,7 +147,7 @@ public final class JournalFrame {
   private void grow(int needed) {
     if (needed > buffer.capacity()) {
       int step = Math.min(Integer.highestOneBit(needed), capacity / 4);
-      buffer = WriteBuffers.aligned(needed + step).put(buffer.flip());
+      buffer = WriteBuffers.essential(needed + step).put(buffer.flip());
     }
   }
 

@@ -63,7 +63,7 @@ public final class JournalHead implements Closeable {
 
   /// Empty if the file is missing or its first block is damaged.
   public static Optional<Content> read(Disk disk, Path directory) throws IOException {
-    return SmallFile.read(disk, directory.resolve(FILE))
+    return SmallFile.readChecksummed(disk, directory.resolve(FILE))
         .filter(JournalHead::isIntact)
         .map(
             bytes ->

@@ -2,13 +2,13 @@ package io.millrace.storage.flush;
 
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
+import io.millrace.host.DurableDirectories;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.health.LogDirectoryException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +24,10 @@ public record JournalPlace(Path logDirectory, Path directory) {
   /// An empty journal file in the log directory. A version that does not know [#FILE] removes it,
   /// and so shows that the journal elsewhere is outdated.
   private static final String WITNESS = Journal.FILE + 1;
+
+  /// An empty file that exists while a journal in the log directory may have records. Its name
+  /// differs from theirs, so that it outlasts their removal.
+  public static final String IN_USE = "millrace-needs-journal";
 
   private static final Logger LOG = LoggerFactory.getLogger(JournalPlace.class);
 
@@ -58,24 +62,19 @@ public record JournalPlace(Path logDirectory, Path directory) {
     if (!isApart()) {
       return;
     }
-    List<Path> missing = new ArrayList<>();
-    for (Path each = directory; !disk.exists(each); each = SmallFile.directoryOf(each)) {
-      missing.add(each);
-    }
+    boolean isRootNew = !disk.exists(SmallFile.directoryOf(directory));
     try {
-      disk.createDirectories(directory);
+      DurableDirectories.create(disk, directory);
     } catch (DiskFullException e) {
       throw new DiskFullException("no space for " + directory + " (log.journal.dir)");
     } catch (FileSystemException e) {
       throw new LogDirectoryException(
           "cannot create %s (%s). Choose another log.journal.dir".formatted(directory, e));
     }
-    if (missing.size() > 1) {
+    if (isRootNew) {
       LOG.warn("Created log.journal.dir {}. Check that its disk is mounted", directory.getParent());
     }
-    for (Path each : missing) {
-      disk.forceDirectory(SmallFile.directoryOf(each));
-    }
+
     Journal.delete(disk, directory, 0);
   }
 
@@ -106,6 +105,9 @@ public record JournalPlace(Path logDirectory, Path directory) {
           disk,
           logDirectory.resolve(FILE),
           id + "\n" + nameOf(directory) + "\n" + nameOf(logDirectory) + "\n");
+    } else {
+      disk.open(logDirectory.resolve(IN_USE), Disk.OpenMode.CREATE_IF_MISSING).close();
+      disk.forceDirectory(logDirectory);
     }
   }
 
@@ -115,7 +117,15 @@ public record JournalPlace(Path logDirectory, Path directory) {
       disk.delete(logDirectory.resolve(FILE));
       disk.forceDirectory(logDirectory);
       disk.delete(logDirectory.resolve(WITNESS));
+    } else if (isInUse(disk)) {
+      disk.delete(logDirectory.resolve(IN_USE));
+      disk.forceDirectory(logDirectory);
     }
+  }
+
+  /// Whether a journal in the log directory was in use when the last process ended.
+  public boolean isInUse(Disk disk) throws IOException {
+    return !isApart() && disk.exists(logDirectory.resolve(IN_USE));
   }
 
   /// Finds the journal to replay. Throws a [LogDirectoryException] if it cannot be reached, or

@@ -62,6 +62,12 @@ public final class LogFlush implements FlushSteps {
   /// When the oldest unflushed append was made.
   private long unflushedSinceNanos;
 
+  /// The offsets of the first and the last abort marker since all were flushed. Read without the
+  /// lock.
+  private volatile long firstAbort;
+
+  private volatile long lastAbort;
+
   private boolean isOver;
 
   private int truncations;
@@ -84,6 +90,7 @@ public final class LogFlush implements FlushSteps {
   }
 
   private void beginTerm(Segment active) {
+    lastAbort = -1;
     forced = FlushPoint.atEndOf(active);
     term = new FlushTerm(forced);
     last = new Flush(log, path, term, forced);
@@ -91,6 +98,22 @@ public final class LogFlush implements FlushSteps {
 
   public FlushPoint point() {
     return term.point();
+  }
+
+  /// An abort marker is flushed in every durability mode. If a power loss took it, the next commit
+  /// of its producer would make the aborted records visible.
+  public void noteAbort(long offset) {
+    if (lastAbort < point().offset()) {
+      firstAbort = offset;
+    }
+    lastAbort = offset;
+  }
+
+  /// An offset at or below the first abort marker that is not flushed; `Long.MAX_VALUE` without
+  /// one.
+  public long unflushedAbort() {
+    long flushed = point().offset();
+    return lastAbort < flushed ? Long.MAX_VALUE : Math.max(flushed, firstAbort);
   }
 
   /// The number of times the log was truncated.
@@ -137,6 +160,7 @@ public final class LogFlush implements FlushSteps {
     LogConfig.Flushing rules = config.flushing();
     if (rules.durability() == Durability.FSYNC
         || unflushed >= rules.messages()
+        || lastAbort >= last.end.offset()
         || (!awaitsForce && active.sizeInBytes() - last.end.position() > MAX_UNFORCED_BYTES)) {
       send(active, appended);
     } else if (rules.ms() != Long.MAX_VALUE && unflushed > 0 && !isAging) {

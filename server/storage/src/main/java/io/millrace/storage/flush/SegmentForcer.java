@@ -121,7 +121,7 @@ final class SegmentForcer {
       throw e instanceof DiskFullException ? health.failure().happen(e) : e;
     }
     if (log.locked((flush, _) -> flush.endForce(unflushed))) {
-      log.onFlushed();
+      log.onFlushed(Wakeups.NOW);
     }
     return true;
   }

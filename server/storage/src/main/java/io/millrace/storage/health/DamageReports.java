@@ -42,14 +42,19 @@ public final class DamageReports {
 
   /// Reports a location. Duplicates are ignored, because clients keep fetching it.
   public void add(TopicPartition partition, long offset) {
-    addLater(new Location(partition, offset), Duration.ZERO);
+    add(new Location(partition, offset), Duration.ZERO, false);
   }
 
-  /// Reports a location to be processed after a delay.
+  /// Has a location processed again after a delay, even if a client has reported it meanwhile.
   public void addLater(Location place, Duration pause) {
+    add(place, pause, true);
+  }
+
+  private void add(Location place, Duration pause, boolean replaces) {
     lock.lock();
     try {
-      if (places.size() < MOST && places.putIfAbsent(place, clock.deadlineIn(pause)) == null) {
+      if (places.containsKey(place) ? replaces : places.size() < MOST) {
+        places.put(place, clock.deadlineIn(pause));
         changed.signalAll();
       }
     } finally {
@@ -94,6 +99,15 @@ public final class DamageReports {
     lock.lock();
     try {
       return !places.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  public boolean isClosed() {
+    lock.lock();
+    try {
+      return isClosed;
     } finally {
       lock.unlock();
     }

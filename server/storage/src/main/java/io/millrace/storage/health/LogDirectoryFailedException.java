@@ -11,6 +11,11 @@ public final class LogDirectoryFailedException extends IOException {
   private static final long serialVersionUID = 1L;
 
   LogDirectoryFailedException(Path directory, @Nullable Throwable cause) {
-    super("log directory " + directory + " has failed and is offline until restart", cause);
+    super(
+        "log directory "
+            + directory
+            + " has failed and is offline until restart"
+            + (cause == null ? "" : ": " + cause.getMessage()),
+        cause);
   }
 }

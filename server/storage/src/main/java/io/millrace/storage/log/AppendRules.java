@@ -1,5 +1,6 @@
 package io.millrace.storage.log;
 
+import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.BatchValidator;
@@ -9,6 +10,7 @@ import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.Recompression;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.protocol.record.TimestampType;
+import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,11 @@ record AppendRules(BatchValidator.Rules rules, int compressionLevel, int maxStor
   /// The maximum uncompressed size of a client's batch. It limits the time for validating a batch
   /// to about a second.
   private static final long MAX_DECOMPRESSED_BATCH_BYTES = Integer.MAX_VALUE;
+
+  /// A batch that expands beyond both of these is validated again, among the huge ones.
+  private static final long USUAL_BYTES = 4 << 20;
+
+  private static final long USUAL_RATIO = 16;
 
   static AppendRules of(LogConfig config) {
     Compression target = target(config.batches().compressionType());
@@ -38,12 +45,19 @@ record AppendRules(BatchValidator.Rules rules, int compressionLevel, int maxStor
             config.timestamps().beforeMaxMs(),
             config.timestamps().afterMaxMs(),
             config.retention().isCompacting(),
-            new DecompressionLimit(
-                MAX_DECOMPRESSED_BATCH_BYTES, config.batches().maxDecompressedRecordBytes()),
+            new DecompressionLimit(MAX_DECOMPRESSED_BATCH_BYTES, maxRecordBytes(config)),
             target,
             config.retention().isDeleting() ? config.retention().ms() : -1),
         level,
         config.segments().bytes());
+  }
+
+  /// Compaction needs each record in memory.
+  private static int maxRecordBytes(LogConfig config) {
+    int configured = config.batches().maxDecompressedRecordBytes();
+    return config.retention().isCompacting()
+        ? Math.min(configured, DecompressionLimit.WITHIN_HEAP.maxRecordBytes())
+        : configured;
   }
 
   private static @Nullable Compression target(String configured) {
@@ -61,8 +75,43 @@ record AppendRules(BatchValidator.Rules rules, int compressionLevel, int maxStor
 
   /// Validates a client's batch. Returns the batch to store: the same bytes, unless the log
   /// requires another compression type.
-  BatchCursor accept(ByteBuffer entry, long nowMs) {
+  BatchCursor accept(ByteBuffer entry, long nowMs, Tasks tasks) {
     BatchCursor batch = BatchValidator.single(entry);
+    if (!BatchHeader.isCompressed(entry, entry.position()) && rules.targetCompression() == null) {
+      return validate(batch, nowMs);
+    }
+    // Only its decompression shows what a batch costs.
+    AppendRules usual =
+        withLimit(
+            Math.clamp(
+                USUAL_RATIO * batch.sizeInBytes(), USUAL_BYTES, MAX_DECOMPRESSED_BATCH_BYTES));
+    try {
+      return tasks.computations(batch.sizeInBytes()).run(() -> usual.validate(batch, nowMs));
+    } catch (InvalidBatchException e) {
+      if (e.errorCode() != ErrorCode.MESSAGE_TOO_LARGE
+          || batch.sizeInBytes() > rules.maxMessageBytes()) {
+        throw e;
+      }
+      return tasks.hugeComputations().run(() -> validate(batch, nowMs));
+    }
+  }
+
+  private AppendRules withLimit(long decompressedBytes) {
+    return new AppendRules(
+        new BatchValidator.Rules(
+            rules.maxMessageBytes(),
+            rules.timestampType(),
+            rules.beforeMaxMs(),
+            rules.afterMaxMs(),
+            rules.keysRequired(),
+            new DecompressionLimit(decompressedBytes, rules.decompressionLimit().maxRecordBytes()),
+            rules.targetCompression(),
+            rules.retentionMs()),
+        compressionLevel,
+        maxStoredBytes);
+  }
+
+  private BatchCursor validate(BatchCursor batch, long nowMs) {
     BatchValidator.validate(batch, rules, nowMs);
     Compression target = rules.targetCompression();
     if (target != null && rules.requiresRecompression(batch)) {

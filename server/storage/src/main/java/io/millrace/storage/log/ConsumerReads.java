@@ -1,10 +1,11 @@
 package io.millrace.storage.log;
 
+import io.millrace.host.Tasks;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
-import io.millrace.protocol.record.RecordCursor;
+import io.millrace.protocol.record.RecordScanner;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.segment.LogSlice;
 import io.millrace.storage.segment.SegmentScanner;
@@ -52,7 +53,7 @@ public final class ConsumerReads {
         return Read.ready(new Result(slice, slice.sizeInBytes() > 0, from));
       }
       try (slice) {
-        Batches batches = new Batches(slice, from);
+        Batches batches = Batches.of(log.home(), slice, from);
         if (!batches.ranges.isEmpty()) {
           return Read.ready(
               new Result(slice.narrowTo(batches.ranges, batches.hasMore()), true, from));
@@ -85,7 +86,7 @@ public final class ConsumerReads {
         if (!slice.isSparse()) {
           return Read.ready(slice.sizeInBytes() > 0 ? from : bound);
         }
-        Batches batches = new Batches(slice, from);
+        Batches batches = Batches.of(log.home(), slice, from);
         if (!batches.ranges.isEmpty()) {
           return Read.ready(batches.firstOffset);
         }
@@ -102,6 +103,7 @@ public final class ConsumerReads {
   private static final class Batches {
     private final LogSlice slice;
     private final long offset;
+    private final Tasks tasks;
     private final List<LogSlice.Range> ranges = new ArrayList<>();
 
     /// The base offset of the first of these batches.
@@ -114,7 +116,14 @@ public final class ConsumerReads {
     private long nextOffset;
     private boolean isFull;
 
-    Batches(LogSlice slice, long offset) throws IOException {
+    static Batches of(LogHome home, LogSlice slice, long offset) throws IOException {
+      return home.gates()
+          .forBytes(slice.sizeInBytes())
+          .run(() -> new Batches(slice, offset, home.host().tasks()));
+    }
+
+    private Batches(LogSlice slice, long offset, Tasks tasks) throws IOException {
+      this.tasks = tasks;
       this.slice = slice;
       this.offset = offset;
       int start = (int) slice.position();
@@ -154,10 +163,11 @@ public final class ConsumerReads {
       ByteBuffer bytes = ByteBuffer.allocate(range.sizeInBytes());
       slice.file().read(bytes, range.position());
       BatchCursor batch = RecordBatches.over(bytes.flip());
-      if (!batch.next()) {
-        return true;
-      }
-      try (RecordCursor records = batch.records(DecompressionLimit.UNLIMITED)) {
+      return !batch.next() || Decompression.laneOf(batch, tasks).run(() -> hasRecord(batch));
+    }
+
+    private boolean hasRecord(BatchCursor batch) {
+      try (RecordScanner records = batch.scan(DecompressionLimit.UNLIMITED)) {
         while (records.next()) {
           if (records.offset() >= offset) {
             return true;

@@ -14,7 +14,6 @@ import io.millrace.storage.segment.SegmentBudget;
 
 /// The services of a directory that a log uses. All logs of the directory share it.
 ///
-/// @param names makes the names of the logs' directories durable
 /// @param deletions removes renamed files after a delay
 /// @param flusher makes appended records durable
 /// @param checkpoints tell recovery how far each log is durable
@@ -22,13 +21,18 @@ import io.millrace.storage.segment.SegmentBudget;
 /// @param truncated keeps the records that followers truncate
 public record LogHome(
     Host host,
+    ReadGates gates,
     DirectoryHealth health,
-    DurableNames names,
     Deletions deletions,
     Flusher flusher,
     Checkpoints checkpoints,
     LogDirectoryOptions.Budgets budgets,
     TruncatedRecords truncated) {
+  /// Makes the names of the logs' directories durable.
+  public DurableNames names() {
+    return flusher.names();
+  }
+
   public ProducerBudget producers() {
     return budgets.producers();
   }

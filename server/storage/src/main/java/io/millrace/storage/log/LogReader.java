@@ -33,13 +33,15 @@ public final class LogReader {
   private final LogView log;
   private final Clock clock;
   private final WriteBuffers buffers;
+  private final ReadGates gates;
 
   /// Written without synchronisation: a lost or late entry only costs a lookup.
   private final @Nullable Found[] found = new Found[REMEMBERED];
 
   private int nextFound;
 
-  LogReader(LogView log, Clock clock, WriteBuffers buffers) {
+  LogReader(LogView log, Clock clock, WriteBuffers buffers, ReadGates gates) {
+    this.gates = gates;
     this.buffers = buffers;
     this.log = log;
     this.clock = clock;
@@ -134,10 +136,20 @@ public final class LogReader {
     if (from >= Math.min(end, recentFrom)) {
       return range;
     }
+    return gates
+        .forBytes(end - from)
+        .run(() -> validFrom(from, segment, file, offset, start, range, recentFrom));
+  }
+
+  private Cut validFrom(
+      int from, Segment segment, Disk.File file, long offset, int start, Cut range, int recentFrom)
+      throws IOException {
+    int end = start + range.size();
+    long nowNanos = clock.nanos();
     ByteBuffer memory = buffers.takeStaging();
     try {
       SegmentScanner scanner =
-          new SegmentScanner(file, end)
+          new SegmentScanner(file, Math.max(end, segment.sizeInBytes()))
               .within(log.epochs(), segment.nextOffset(segment.end()))
               .using(memory);
       boolean[] isSparse = {false};
@@ -151,7 +163,8 @@ public final class LogReader {
               (window, at, position, size) -> {
                 isSparse[0] |= mayLackRecords(window, at, offset);
                 isCompacted[0] |= mayLackRecords(window, at, Long.MAX_VALUE);
-                return position < recentFrom;
+                // A reader would skip a batch whose offset has become too low.
+                return position < recentFrom && BatchHeader.lastOffset(window, at) >= offset;
               });
       if (stop == start) {
         throw new DamagedBatchException(segment, start);
@@ -184,12 +197,12 @@ public final class LogReader {
     int limit = start + maxBytes;
     OffsetIndex.Entry entry = segment.offsetIndex().floorPosition(limit);
     if (entry.position() > start) {
-      verify(segment, file, entry);
       // The entry points to the first batch that is left out.
-      return new Cut(entry.position() - start, entry.lastOffset() + 1);
+      return new Cut(entry.position() - start, verifiedBaseOffset(segment, file, entry));
     }
     int[] last = {start};
     long[] endOffset = {segment.baseOffset()};
+    boolean[] hasHeader = {false};
     new SegmentScanner(file, end)
         .scan(
             start,
@@ -197,6 +210,7 @@ public final class LogReader {
             segment.baseOffset(),
             false,
             (window, at, position, size) -> {
+              hasHeader[0] = true;
               boolean fits = position + size <= limit || (atLeastOneBatch && position == start);
               if (fits) {
                 last[0] = position + size;
@@ -204,16 +218,20 @@ public final class LogReader {
               }
               return fits;
             });
+    if (!hasHeader[0]) {
+      throw new DamagedBatchException(segment, start);
+    }
     return new Cut(last[0] - start, endOffset[0]);
   }
 
-  private static void verify(Segment segment, Disk.File file, OffsetIndex.Entry entry)
+  private static long verifiedBaseOffset(Segment segment, Disk.File file, OffsetIndex.Entry entry)
       throws IOException {
     ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
     file.read(header, entry.position());
     if (header.hasRemaining() || BatchHeader.lastOffset(header, 0) != entry.lastOffset()) {
       throw new CorruptIndexException("the index points to a wrong batch of " + segment);
     }
+    return BatchHeader.baseOffset(header, 0);
   }
 
   /// The position in a segment of the batch that holds `offset`, or of the first one after it. If
@@ -234,7 +252,7 @@ public final class LogReader {
         return recent.position;
       }
     }
-    int position = search(segment, offset, Segment.sizeInBytes(end));
+    int position = gates.small().run(() -> search(segment, offset, Segment.sizeInBytes(end)));
     remember(segment, offset, position);
     return position;
   }

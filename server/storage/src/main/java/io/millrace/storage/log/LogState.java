@@ -58,6 +58,7 @@ public final class LogState implements LogView {
   private final ProducerSnapshots snapshots;
   private final LogFlush flush;
   private final LogLeadership leadership;
+  private final Runnable onNewStart;
   private final RecentReads readers = new RecentReads();
   private final long checkpointedHighWatermark;
 
@@ -80,6 +81,7 @@ public final class LogState implements LogView {
   private long rollJitterMs;
 
   private boolean haveEpochsChanged;
+  private boolean hasAppended;
   private BooleanSupplier isTiered = () -> false;
 
   LogState(
@@ -89,7 +91,9 @@ public final class LogState implements LogView {
       LogRecovery.Opened opened,
       long checkpointedHighWatermark,
       LogFlush flush,
-      LogLeadership leadership) {
+      LogLeadership leadership,
+      Runnable onNewStart) {
+    this.onNewStart = onNewStart;
     this.host = home.host();
     this.failure = home.failure();
     this.reserve = home.reserve();
@@ -141,6 +145,11 @@ public final class LogState implements LogView {
   @Override
   public FlushPoint flushPoint() {
     return flush.point();
+  }
+
+  @Override
+  public long unflushedAbort() {
+    return flush.unflushedAbort();
   }
 
   @Override
@@ -221,15 +230,16 @@ public final class LogState implements LogView {
       lastOffset = BatchHeader.lastOffset(batches, at);
       maxTimestamp = Math.max(maxTimestamp, BatchHeader.maxTimestamp(batches, at));
     }
-    if (segments
-        .active()
-        .mustRoll(
-            segmentBudget.limit(config.segments(), segments.count()),
-            rollJitterMs,
-            end - begin,
-            lastOffset,
-            maxTimestamp,
-            nowMs)) {
+    if ((!hasAppended && !segments.active().isEndReadable())
+        || segments
+            .active()
+            .mustRoll(
+                segmentBudget.limit(config.segments(), segments.count()),
+                rollJitterMs,
+                end - begin,
+                lastOffset,
+                maxTimestamp,
+                nowMs)) {
       // After compaction, a leader's batches may have a gap before them. Unless it is too large for
       // an index, it belongs to the new segment, so that no offset is missing between the two.
       boolean isGapSmall = lastOffset - endOffset <= Integer.MAX_VALUE;
@@ -239,6 +249,7 @@ public final class LogState implements LogView {
     long nowNanos = host.clock().nanos();
     CacheUse cache = flush.cacheUse(active, readers, nowNanos);
     active.write(batches, nowNanos, flush.writeBehind(config), cache);
+    hasAppended = true;
     // The remaining steps need no disk space, so the append cannot fail for lack of it.
 
     for (int at = begin; at < end; at += (int) BatchHeader.sizeInBytes(batches, at)) {
@@ -271,6 +282,7 @@ public final class LogState implements LogView {
     }
     if (ended.isAborted()) {
       active.transactionIndex().append(ended);
+      flush.noteAbort(BatchHeader.baseOffset(batches, at));
     }
     undecided.noteEnded(ended, committedOffset());
   }
@@ -329,6 +341,7 @@ public final class LogState implements LogView {
   private void startAt(long offset) {
     startOffset = offset;
     setEpochs(epochs.from(offset));
+    onNewStart.run();
   }
 
   /// Replaces the segments from index `from` up to `to` by others, or by none, and returns the

@@ -3,6 +3,7 @@ package io.millrace.storage.log;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.storage.checkpoint.CompactedOffset;
+import io.millrace.storage.checkpoint.StartOffset;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.SmallFile;
@@ -74,7 +75,7 @@ final class LogTruncation {
     LogTruncation truncation = new LogTruncation(home, path, state);
     try {
       state.segments().active().file().drain();
-      truncation.mark(cut.staysCompacted());
+      truncation.mark(cut);
       long first = state.segments().first().baseOffset();
       if (cut.isReset() || cut.offset() <= first) {
         truncation.resetTo(cut, !cut.isReset() && cut.offset() == first);
@@ -98,10 +99,13 @@ final class LogTruncation {
     }
   }
 
-  private void mark(boolean staysCompacted) throws IOException {
+  private void mark(Cut cut) throws IOException {
     disk.open(path.resolve(LogNames.BEING_TRUNCATED), Disk.OpenMode.CREATE_IF_MISSING).close();
-    if (!staysCompacted) {
+    if (!cut.staysCompacted()) {
       CompactedOffset.forget(disk, path);
+    }
+    if (cut.offset() < state.startOffset()) {
+      StartOffset.forget(disk, path);
     }
     disk.forceDirectory(path);
   }

@@ -1,7 +1,6 @@
 package io.millrace.storage.log;
 
-import io.millrace.host.Clock;
-import io.millrace.storage.file.WriteBuffers;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.CorruptIndexException;
 import io.millrace.storage.segment.DamagedBatchException;
@@ -36,14 +35,19 @@ final class LookUps {
   private final LogView log;
   private final LogReader reader;
   private final TimeLookup times;
+  private final ReadGates gates;
   private final Rebuild rebuild;
   private volatile String reportedDamage = "";
 
-  LookUps(Path path, LogView log, Clock clock, WriteBuffers buffers, Rebuild rebuild) {
+  LookUps(Path path, LogView log, LogHome home, TopicPartition partition, Rebuild rebuild) {
     this.path = path;
     this.log = log;
-    this.reader = new LogReader(log, clock, buffers);
-    this.times = new TimeLookup(log, reader);
+    this.reader =
+        new LogReader(log, home.host().clock(), home.budgets().writeBuffers(), home.gates());
+    this.gates = home.gates();
+    this.times =
+        new TimeLookup(
+            log, reader, home.host().tasks(), base -> home.damages().add(partition, base));
     this.rebuild = rebuild;
   }
 
@@ -92,12 +96,18 @@ final class LookUps {
     return run(
         log.startOffset(),
         false,
-        () -> times.first(timestamp, Math.max(from, log.startOffset()), upperBoundOffset));
+        () ->
+            gates
+                .lookups()
+                .run(
+                    () ->
+                        times.first(
+                            timestamp, Math.max(from, log.startOffset()), upperBoundOffset)));
   }
 
   /// The first record that has the largest timestamp.
   Optional<TimestampAndOffset> max() throws IOException {
-    return run(log.startOffset(), false, times::max);
+    return run(log.startOffset(), false, () -> gates.lookups().run(times::max));
   }
 
   /// See [PartitionLog#abortedTransactions].

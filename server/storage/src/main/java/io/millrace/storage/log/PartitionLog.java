@@ -9,11 +9,13 @@ import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.Checkpoints;
 import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.Durability;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.flush.FlushSteps;
 import io.millrace.storage.flush.FlushedLog;
 import io.millrace.storage.flush.LogFlush;
+import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.health.LogDirectoryFullException;
@@ -71,7 +73,7 @@ public final class PartitionLog {
   private final LogReshaping reshaping;
   private final LogDamage damage;
   private volatile AppendRules rules;
-  private volatile @Nullable Runnable flushListener;
+  private volatile LogListener listener = LogListener.NONE;
 
   public PartitionLog(
       LogHome home,
@@ -99,12 +101,12 @@ public final class PartitionLog {
             opened,
             this.checkpointedHighWatermark,
             new LogFlush(home.host().clock(), home.flusher(), flushed, path, isNew, active),
-            new LogLeadership(partition, clock));
+            new LogLeadership(partition, clock),
+            () -> listener.onNewStart());
     this.guarded = new GuardedState(path, home.failure(), state);
     this.view = state;
     this.damage = new LogDamage(view, home.host().disk(), path, opened.findings());
-    LookUps lookUps =
-        new LookUps(path, view, clock, home.budgets().writeBuffers(), guarded::rebuildIndexes);
+    LookUps lookUps = new LookUps(path, view, home, partition, guarded::rebuildIndexes);
     this.reads = new TieredReads(view, lookUps);
     this.reshaping = new LogReshaping(home, partition, path, guarded, lookUps);
   }
@@ -120,11 +122,6 @@ public final class PartitionLog {
   /// The directory with the files of the log.
   public Path path() {
     return path;
-  }
-
-  /// Whether both logs are in the same log directory.
-  public boolean sharesDirectoryWith(PartitionLog other) {
-    return home.flusher() == other.home.flusher();
   }
 
   public LogHome home() {
@@ -166,8 +163,13 @@ public final class PartitionLog {
     try {
       writeTail();
     } catch (IOException _) {
-      // The directory is offline, or full. The journal's round for these records is under way.
+      // The directory is offline, or full. storedOffset waits for the flush of these records.
     }
+  }
+
+  /// Whether compaction may have removed records, here or at another replica.
+  public boolean mayBeCompacted() {
+    return config().retention().isCompacting() || reshaping.compactedTo() > 0;
   }
 
   /// The damage found when the log was opened.
@@ -231,6 +233,19 @@ public final class PartitionLog {
   /// All records below this offset are on stable storage.
   public long flushedOffset() {
     return view.flushPoint().offset();
+  }
+
+  /// All records below this offset are stored as the log's durability requires. Records that only
+  /// this process has never are, even if the durability was changed after their append.
+  public long storedOffset() {
+    long end = view.endOffset();
+    if (config().flushing().durability() == Durability.FSYNC) {
+      return flushedOffset();
+    }
+    Segment active = view.segments().active();
+    return active.file().writtenEnd() < active.sizeInBytes()
+        ? flushedOffset()
+        : Math.min(end, view.unflushedAbort());
   }
 
   /// The high watermark of this replica in the last checkpoint before the log was opened, or the
@@ -378,7 +393,7 @@ public final class PartitionLog {
     long nowMs = clock.wallMs();
     BatchCursor batch =
         origin == AppendOrigin.CLIENT
-            ? rules.accept(batches, nowMs)
+            ? rules.accept(batches, nowMs, home.host().tasks())
             : AppendRules.acceptTrusted(batches);
     if (origin == AppendOrigin.REPLICATION) {
       beginAt(BatchHeader.baseOffset(batches, batches.position()));
@@ -647,10 +662,8 @@ public final class PartitionLog {
 
   // --- Durability
 
-  /// Sets the listener that is called each time [#flushedOffset] has advanced, on the task that has
-  /// flushed the log.
-  public void setFlushListener(Runnable listener) {
-    flushListener = listener;
+  public void setListener(LogListener listener) {
+    this.listener = listener;
   }
 
   /// Forces the segments of the log, on the calling task.
@@ -671,12 +684,9 @@ public final class PartitionLog {
     }
 
     @Override
-    public void onFlushed() {
+    public void onFlushed(Wakeups wakeups) {
       home.checkpoints().noteChanged();
-      Runnable listener = flushListener;
-      if (listener != null) {
-        listener.run();
-      }
+      listener.onFlushed(wakeups);
     }
   }
 

@@ -1,12 +1,14 @@
 package io.millrace.storage.log;
 
 import io.millrace.host.Disk;
+import io.millrace.host.Tasks;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.protocol.record.RecordScanner;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.segment.CorruptIndexException;
+import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentFile;
 import io.millrace.storage.segment.SegmentScanner;
@@ -15,14 +17,21 @@ import io.millrace.storage.segment.TimestampAndOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Finds records of a log by their timestamps. Takes no lock.
 public final class TimeLookup {
   private final LogView log;
   private final LogReader reader;
+  private final Tasks tasks;
 
-  TimeLookup(LogView log, LogReader reader) {
+  /// Gets the base offset of a segment that may need a repair.
+  private final LongConsumer onUnreadable;
+
+  TimeLookup(LogView log, LogReader reader, Tasks tasks, LongConsumer onUnreadable) {
+    this.onUnreadable = onUnreadable;
+    this.tasks = tasks;
     this.log = log;
     this.reader = reader;
   }
@@ -38,7 +47,13 @@ public final class TimeLookup {
       if (segment.maxTimestamp() < timestamp || segment.nextOffset(segment.end()) <= startOffset) {
         continue;
       }
-      TimestampAndOffset found = firstIn(segment, timestamp, startOffset);
+      TimestampAndOffset found;
+      try {
+        found = firstIn(segment, timestamp, startOffset);
+      } catch (IOException e) {
+        onUnreadable.accept(segment.baseOffset());
+        throw e;
+      }
       if (found != null) {
         return found.offset() < bound ? Optional.of(found) : Optional.empty();
       }
@@ -50,6 +65,9 @@ public final class TimeLookup {
       throws IOException {
     // No batch before the one with this entry's offset has a timestamp above the entry's.
     TimeIndex.Entry entry = segment.timeIndex().floor(timestamp);
+    if (!entry.isNone()) {
+      verify(segment, entry);
+    }
     long from = Math.max(startOffset, entry.isNone() ? segment.baseOffset() : entry.offset());
     int position = reader.positionOf(segment, from, null);
     while (true) {
@@ -58,11 +76,26 @@ public final class TimeLookup {
       if (batch == null) {
         return null;
       }
-      TimestampAndOffset found = firstIn(batch, timestamp, startOffset);
+      TimestampAndOffset found = firstIn(batch, timestamp, startOffset, tasks);
       if (found != null) {
         return found;
       }
       position = candidate + batch.limit();
+    }
+  }
+
+  /// No checksum covers an entry, but its timestamp is that of its batch.
+  private void verify(Segment segment, TimeIndex.Entry entry) throws IOException {
+    ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
+    int position = reader.positionOf(segment, entry.offset(), null);
+    Disk.File file = segment.file().acquire();
+    try {
+      file.read(header, position);
+    } finally {
+      segment.file().release();
+    }
+    if (header.hasRemaining() || BatchHeader.maxTimestamp(header, 0) != entry.timestamp()) {
+      throw new CorruptIndexException("the time index points to a wrong batch of " + segment);
     }
   }
 
@@ -77,19 +110,26 @@ public final class TimeLookup {
     SegmentFile owner = segment.file();
     Disk.File file = owner.acquire();
     try {
+      SegmentScanner scanner = new SegmentScanner(file, size);
+      int[] end = {position};
       int stop =
-          new SegmentScanner(file, size)
-              .scan(
-                  position,
-                  size,
-                  segment.baseOffset(),
-                  false,
-                  (window, at, p, bytes) -> {
-                    isFound[0] = BatchHeader.maxTimestamp(window, at) >= timestamp;
-                    return !isFound[0];
-                  });
+          scanner.scan(
+              position,
+              size,
+              segment.baseOffset(),
+              false,
+              (window, at, p, bytes) -> {
+                isFound[0] = BatchHeader.maxTimestamp(window, at) >= timestamp;
+                end[0] = p + bytes;
+                return !isFound[0];
+              });
       if (stop < size && !isFound[0]) {
         throw new CorruptIndexException("no batch at position " + stop + " of " + segment);
+      }
+      // A damaged header may have had a later timestamp.
+      int valid = scanner.scan(position, end[0], segment.baseOffset(), true, (_, _, _, _) -> true);
+      if (valid < end[0]) {
+        throw new DamagedBatchException(segment, valid);
       }
       return isFound[0] ? stop : -1;
     } finally {
@@ -99,20 +139,28 @@ public final class TimeLookup {
 
   /// The first such record in the batch that `bytes` begin with; null if it has none.
   public static @Nullable TimestampAndOffset firstIn(
-      ByteBuffer bytes, long timestamp, long startOffset) {
+      ByteBuffer bytes, long timestamp, long startOffset, Tasks tasks) {
     BatchCursor batch = RecordBatches.over(bytes);
     if (!batch.next()) {
       return null;
     }
+    return Decompression.laneOf(batch, tasks)
+        .run(() -> scan(batch, timestamp, startOffset))
+        .orElse(null);
+  }
+
+  private static Optional<TimestampAndOffset> scan(
+      BatchCursor batch, long timestamp, long startOffset) {
     try (RecordScanner records = batch.scan(DecompressionLimit.UNLIMITED)) {
       while (records.next()) {
         if (records.timestamp() >= timestamp && records.offset() >= startOffset) {
-          return new TimestampAndOffset(
-              records.timestamp(), records.offset(), batch.partitionLeaderEpoch());
+          return Optional.of(
+              new TimestampAndOffset(
+                  records.timestamp(), records.offset(), batch.partitionLeaderEpoch()));
         }
       }
     }
-    return null;
+    return Optional.empty();
   }
 
   /// The first record that has the largest timestamp of the log; empty if no record has one.
@@ -130,6 +178,8 @@ public final class TimeLookup {
     long offset = newest.offsetOfMaxTimestamp();
     long timestamp = newest.maxTimestamp();
     ByteBuffer batch = LogReader.batchAt(newest, reader.positionOf(newest, offset, null));
-    return batch == null ? Optional.empty() : Optional.ofNullable(firstIn(batch, timestamp, 0));
+    return batch == null
+        ? Optional.empty()
+        : Optional.ofNullable(firstIn(batch, timestamp, 0, tasks));
   }
 }

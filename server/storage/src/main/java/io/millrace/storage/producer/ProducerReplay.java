@@ -2,6 +2,7 @@ package io.millrace.storage.producer;
 
 import io.millrace.host.Disk;
 import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.EndedTransaction;
 import io.millrace.storage.segment.OffsetIndex;
@@ -77,7 +78,7 @@ public final class ProducerReplay {
   private void read(Segment segment, long from, long end, Sink sink) throws IOException {
     int size = segment.sizeInBytes();
     int start = startOf(segment, from);
-    Disk.File file = acquire(segment);
+    Disk.File file = PartlyReadableFile.of(disk, acquire(segment), segment.file().path());
     try {
       SegmentScanner checksums = new SegmentScanner(file, size);
       SegmentScanner headers = new SegmentScanner(file, size);

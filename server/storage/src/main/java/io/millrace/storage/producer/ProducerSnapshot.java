@@ -99,7 +99,7 @@ public final class ProducerSnapshot {
   public static boolean read(
       Disk disk, Path directory, long offset, ProducerStates states, long nowMs)
       throws IOException {
-    Optional<ByteBuffer> content = SmallFile.read(disk, path(directory, offset));
+    Optional<ByteBuffer> content = SmallFile.readChecksummed(disk, path(directory, offset));
     return content.isPresent() && read(content.get(), states, nowMs);
   }
 

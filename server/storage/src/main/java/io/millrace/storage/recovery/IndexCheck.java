@@ -22,10 +22,14 @@ final class IndexCheck {
       throws IOException {
     IndexFile offsets = segment.offsetIndex().file();
     IndexFile times = segment.timeIndex().file();
-    return hasSize(
-            disk, offsets, expected.indexEntries().offsets() * OffsetIndex.ENTRY_SIZE, isLast)
-        && hasSize(disk, times, expected.indexEntries().times() * TimeIndex.ENTRY_SIZE, isLast)
-        && (!isLast || ascends(segment, expected));
+    try {
+      return hasSize(
+              disk, offsets, expected.indexEntries().offsets() * OffsetIndex.ENTRY_SIZE, isLast)
+          && hasSize(disk, times, expected.indexEntries().times() * TimeIndex.ENTRY_SIZE, isLast)
+          && (!isLast || ascends(segment, expected));
+    } catch (CorruptIndexException e) {
+      return false;
+    }
   }
 
   /// Like [#isUsable], for the transaction index.

@@ -1,6 +1,7 @@
 package io.millrace.storage.recovery;
 
 import io.millrace.host.Disk;
+import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.flush.FrameSummary;
 import io.millrace.storage.flush.Journal;
 import io.millrace.storage.flush.JournalFrame;
@@ -40,6 +41,7 @@ public final class JournalContents implements Closeable {
   private long doubtfulUpTo;
 
   private boolean lacksInvalidation;
+  private boolean isEndUnknown;
 
   /// A frame of which at least the summary is known.
   sealed interface Frame {
@@ -112,7 +114,7 @@ public final class JournalContents implements Closeable {
     for (int i = 0; i < Journal.FILES; i++) {
       Path path = directory.resolve(Journal.FILE + i);
       if (disk.exists(path)) {
-        files.add(new JournalFile(i, disk.openReadOnly(path)));
+        files.add(new JournalFile(i, PartlyReadableFile.open(disk, path)));
       }
     }
 
@@ -140,6 +142,30 @@ public final class JournalContents implements Closeable {
     } else {
       arrange(find(own), own.firstLive(), own.summaries());
     }
+    checkEnd();
+  }
+
+  /// After a loss of power the head may not know the last frames. So a bad sector where the next
+  /// frame would be is not taken for the end.
+  private void checkEnd() throws IOException {
+    JournalFile.Found last = null;
+    if (!frames.isEmpty()) {
+      if (!(frames.getLast() instanceof Frame.Whole(JournalFile.Found found))) {
+        return;
+      }
+      last = found;
+    }
+    for (JournalFile file : files) {
+      if (file.isUnreadableAt(last != null && last.file() == file ? last.end() : 0)) {
+        isEndUnknown = true;
+        damagedFiles.add(Journal.FILE + file.number());
+      }
+    }
+  }
+
+  /// Whether unknown frames may follow the last one.
+  boolean isEndUnknown() {
+    return isEndUnknown;
   }
 
   /// Whether a head without its files shows that they were lost. An earlier version deletes the

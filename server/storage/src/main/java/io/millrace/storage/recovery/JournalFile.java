@@ -2,6 +2,7 @@ package io.millrace.storage.recovery;
 
 import io.millrace.host.Disk;
 import io.millrace.protocol.record.TornWrite;
+import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.flush.FrameCorrection;
 import io.millrace.storage.flush.Journal;
 import io.millrace.storage.flush.JournalFrame;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the readable frames in one file of a [Journal], also behind unreadable ones.
@@ -17,12 +20,19 @@ final class JournalFile implements Closeable {
   private static final int SEARCH_BYTES = 1 << 20;
 
   private final int number;
-  private final Disk.File file;
+  private final PartlyReadableFile file;
   private final long size;
   private final @Nullable Found first;
 
   private final ByteBuffer window = ByteBuffer.allocate(SEARCH_BYTES).limit(0);
   private long windowPosition;
+  private final Map<String, LastEntry> lastEntries = new TreeMap<>();
+
+  record LastEntry(JournalFrame.Header header, JournalFrame.Place place) {
+    LastEntry orLater(LastEntry other) {
+      return header.sequence() > other.header.sequence() ? this : other;
+    }
+  }
 
   /// A readable frame.
   ///
@@ -55,11 +65,16 @@ final class JournalFile implements Closeable {
     }
   }
 
-  JournalFile(int number, Disk.File file) throws IOException {
+  JournalFile(int number, PartlyReadableFile file) throws IOException {
     this.number = number;
     this.file = file;
     this.size = file.size();
     this.first = readOrCorrect(0);
+  }
+
+  /// For each log, its newest entry in the frames read so far.
+  Map<String, LastEntry> lastEntries() {
+    return lastEntries;
   }
 
   int number() {
@@ -73,6 +88,12 @@ final class JournalFile implements Closeable {
   /// The frame at the beginning of the file; null if there is no readable one.
   @Nullable Found first() {
     return first;
+  }
+
+  /// Whether an unreadable sector may hide a frame at `position`.
+  boolean isUnreadableAt(long position) throws IOException {
+    int before = file.failedReads();
+    return JournalFrame.read(file, position) == null && file.failedReads() > before;
   }
 
   /// Whether the file begins with a block of zeros, as a released one does.
@@ -114,6 +135,10 @@ final class JournalFile implements Closeable {
       long position, JournalFrame.@Nullable Stored frame, boolean isCorrected) {
     if (frame == null) {
       return null;
+    }
+    for (JournalFrame.Entry entry : frame.entries()) {
+      lastEntries.merge(
+          entry.place().log(), new LastEntry(frame.header(), entry.place()), LastEntry::orLater);
     }
     List<JournalFrame.Place> invalidations =
         frame.entries().stream()

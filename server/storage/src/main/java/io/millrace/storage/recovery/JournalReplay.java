@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -42,6 +43,10 @@ public final class JournalReplay {
   private final JournalPlace journal;
   private final JournalContents contents;
   private final long checkpointGeneration;
+  private final AbsentLogs absent;
+
+  /// The logs that are gone, although the journal has records for them.
+  private List<String> orphaned = List.of();
 
   /// The logs of the last checkpoint, by directory name. Only for a journal that may lack frames.
   private final Map<String, CheckpointedLog> checkpointed = new TreeMap<>();
@@ -67,12 +72,14 @@ public final class JournalReplay {
       Host host,
       JournalPlace journal,
       JournalContents contents,
-      DirectoryCheckpoint.Content checkpoint) {
+      DirectoryCheckpoint.Content checkpoint,
+      List<Path> siblings) {
     this.host = host;
     this.disk = host.disk();
     this.journal = journal;
     this.directory = journal.logDirectory();
     this.contents = contents;
+    this.absent = new AbsentLogs(disk, directory, checkpoint, siblings);
     this.checkpointGeneration = checkpoint.generation();
     if (contents.mayLackFrames()) {
       checkpoint.logs().forEach(log -> checkpointed.put(log.partition().toString(), log));
@@ -82,22 +89,54 @@ public final class JournalReplay {
   /// Brings the segments of a log directory up to date, durably, and removes the journal.
   public static Result run(Host host, Path directory, DirectoryCheckpoint.Content checkpoint)
       throws IOException {
+    return run(host, directory, checkpoint, List.of());
+  }
+
+  /// Replays the journal of one of a node's log directories.
+  ///
+  /// @param siblings the node's other log directories, to which a log may have been moved by hand
+  public static Result run(
+      Host host, Path directory, DirectoryCheckpoint.Content checkpoint, List<Path> siblings)
+      throws IOException {
     JournalPlace.Left left = JournalPlace.find(host.disk(), directory);
     JournalPlace place = left.place();
     JournalReplay replay;
     try (JournalContents contents =
         JournalContents.read(host.disk(), place.directory(), checkpoint.generation())) {
-      replay = new JournalReplay(host, place, contents, checkpoint);
-      if (place.isApart() && !contents.hasId(left.id())) {
+      replay = new JournalReplay(host, place, contents, checkpoint, siblings);
+      if (place.isApart()
+          ? !contents.hasId(left.id())
+          : isRemoved(host.disk(), place, contents, checkpoint)) {
         replay.giveUp();
         return new Result(Set.of(), true);
       } else if (!contents.isEmpty()) {
         replay.replay(checkpoint.generationWithoutJournal());
       }
+      if (contents.isEndUnknown()) {
+        replay.accountedFor.clear();
+        replay.markLogs();
+      }
     }
+    replay.absent.markDamaged(replay.orphaned);
     place.unmark(host.disk());
     replay.removeFiles();
+
     return new Result(replay.written, replay.isDamaged());
+  }
+
+  /// An earlier version removes the journal but not its mark. It is then stopped cleanly for the
+  /// upgrade.
+  private static boolean isRemoved(
+      Disk disk,
+      JournalPlace place,
+      JournalContents contents,
+      DirectoryCheckpoint.Content checkpoint)
+      throws IOException {
+    return contents.files().isEmpty()
+        && contents.head() == null
+        && place.isInUse(disk)
+        && (checkpoint.logs().isEmpty()
+            || !checkpoint.logs().stream().allMatch(CheckpointedLog::isExact));
   }
 
   /// Marks all logs, because their journal is lost.
@@ -111,7 +150,7 @@ public final class JournalReplay {
   }
 
   private boolean isDamaged() {
-    return !contents.damagedFiles().isEmpty();
+    return !contents.damagedFiles().isEmpty() || !orphaned.isEmpty();
   }
 
   private void replay(long generationWithoutJournal) throws IOException {
@@ -124,16 +163,37 @@ public final class JournalReplay {
       return;
     }
     contents.frames().forEach(this::noteInvalidations);
+    orphaned = findOrphaned();
     try {
       write(contents.frames());
       markUnaccounted();
     } catch (DiskFullException e) {
-      if (contents.mayLackFrames() || journal.isApart()) {
+      if (contents.mayLackFrames() || journal.isApart() || !orphaned.isEmpty()) {
         throw full(e); // The files are kept as they are.
       }
       writeWithOwnSpace();
     }
     SegmentTails.forceAll(host, written);
+  }
+
+  private List<String> findOrphaned() throws IOException {
+    SortedMap<String, JournalFile.LastEntry> entries = new TreeMap<>();
+    for (JournalFile file : contents.files()) {
+      file.lastEntries()
+          .forEach(
+              (log, entry) -> {
+                JournalFrame.Header header = entry.header();
+                if (header.sequence() >= contents.frames().getFirst().sequence()
+                    && cuts.getOrDefault(log, List.of()).stream()
+                        .noneMatch(
+                            cut ->
+                                cut.end() == Long.MAX_VALUE
+                                    && header.sequence() <= cut.sequence())) {
+                  entries.merge(log, entry, JournalFile.LastEntry::orLater);
+                }
+              });
+    }
+    return absent.find(entries);
   }
 
   private void noteInvalidations(JournalContents.Frame frame) {
@@ -321,7 +381,7 @@ public final class JournalReplay {
         List.of(
             Journal.FILE + older, Journal.FILE + (older + 1) % Journal.FILES, JournalHead.FILE)) {
       Path path = journal.directory().resolve(name);
-      if (contents.damagedFiles().contains(name) && disk.exists(path)) {
+      if ((contents.damagedFiles().contains(name) || !orphaned.isEmpty()) && disk.exists(path)) {
         kept.add(name + LogFiles.quarantined(disk, path));
         disk.rename(path, journal.directory().resolve(kept.getLast()));
       } else {
@@ -329,12 +389,21 @@ public final class JournalReplay {
       }
       disk.forceDirectory(journal.directory());
     }
-    LOG.error(
-        "The journal of {} is damaged in {}. Its readable part was replayed, and each partition that"
-            + " may lack records is logged when it is opened. Check the disk. Set aside: {}",
-        directory,
-        contents.damagedFiles(),
-        kept);
+    if (!orphaned.isEmpty()) {
+      LOG.error(
+          "The journal of {} has the last records of {}, whose directories are gone. If they come back, they lack these records. Set aside: {}",
+          directory,
+          orphaned,
+          kept);
+    }
+    if (!contents.damagedFiles().isEmpty()) {
+      LOG.error(
+          "The journal of {} is damaged in {}. Its readable part was replayed, and each partition that"
+              + " may lack records is logged when it is opened. Check the disk. Set aside: {}",
+          directory,
+          contents.damagedFiles(),
+          kept);
+    }
   }
 
   /// The damaged files of earlier journals that are kept in a log directory.

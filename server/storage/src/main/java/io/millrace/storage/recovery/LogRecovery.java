@@ -4,6 +4,7 @@ import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.DamageMark;
 import io.millrace.storage.checkpoint.JournalLoss;
+import io.millrace.storage.file.Durability;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
@@ -89,6 +90,7 @@ public final class LogRecovery {
   private final Known known;
   private final int maxProducers;
   private final long nowMs;
+  private final boolean isCommittedUnflushed;
   private final RecoveryFindings findings;
   private final RecoveredEpochs epochs;
   private final RecoveredProducers producers;
@@ -104,6 +106,7 @@ public final class LogRecovery {
     this.known = known;
     this.maxProducers = maxProducers;
     this.nowMs = nowMs;
+    this.isCommittedUnflushed = config.flushing().durability() == Durability.REPLICATED;
     this.findings = RecoveryFindings.begin(disk, directory);
     this.epochs = new RecoveredEpochs(state == null ? LeaderEpochs.NONE : state.epochs());
     this.producers = new RecoveredProducers(disk, directory, state, maxProducers, nowMs, findings);
@@ -129,6 +132,7 @@ public final class LogRecovery {
         && state.isExact()
         && findings.journalLoss().equals(JournalLoss.NONE)
         && hasSizes(state)
+        && !hasLaterFiles(state)
         && hasLastIndexes(state)) {
       return openClean(state);
     }
@@ -176,7 +180,14 @@ public final class LogRecovery {
       reached = Math.max(reached, LeaderEpochs.lastStart(disk, directory));
     }
     boolean isExact = state != null && state.isExact();
-    return findings.isEndLost() && !isExact ? reached + MAX_SINCE_CHECKPOINT : reached;
+    // Committed records were only in the page cache, and later ones may have been read, too.
+    boolean hasLostPower =
+        isCommittedUnflushed
+            && state != null
+            && state.offsets().highWatermark() > segments.endOffset();
+    return (findings.isEndLost() || hasLostPower) && !isExact
+        ? reached + MAX_SINCE_CHECKPOINT
+        : reached;
   }
 
   /// Whether the log had records. A new log may be in the checkpoint before its first file is on
@@ -198,6 +209,13 @@ public final class LogRecovery {
       }
     }
     return !exact.segments().isEmpty();
+  }
+
+  /// Whether files are of a later time than the checkpoint, as after a backup was unpacked over
+  /// them.
+  private boolean hasLaterFiles(CheckpointedLog exact) throws IOException {
+    long lastBase = exact.segments().getLast().baseOffset();
+    return LogFiles.listed(disk, directory).segments().stream().anyMatch(base -> base > lastBase);
   }
 
   /// Whether the last segment still has its indexes. When a log is closed, they are written but not
@@ -255,6 +273,7 @@ public final class LogRecovery {
       return finish(files);
     }
     Findings found = findings.finish(files.setAside());
+    producers.reportOpenAt(found.lost(), files, segments.all());
     segments.force();
     return new Opened(
         segments.all(),

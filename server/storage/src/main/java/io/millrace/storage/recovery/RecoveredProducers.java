@@ -2,6 +2,8 @@ package io.millrace.storage.recovery;
 
 import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.CheckpointedLog;
+import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.producer.ProducerReplay;
 import io.millrace.storage.producer.ProducerStates;
@@ -13,10 +15,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The producers and aborted transactions of a log that is being opened. They are collected from a
 /// snapshot and the batches after it, once the segments are open. Used by one task.
 final class RecoveredProducers {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveredProducers.class);
+
+  /// Each may take a pass over the log.
+  private static final int MAX_EXAMINED_LOSSES = 10;
+
   private final Disk disk;
   private final Path directory;
   private final int maxProducers;
@@ -99,6 +108,42 @@ final class RecoveredProducers {
       segment.transactionIndex().file().writePending();
     }
     return new Collected(states, replay.snapshotOffset());
+  }
+
+  /// Logs the transactions that were open where offsets are lost. Their markers may be among them.
+  void reportOpenAt(List<OffsetRange> lost, LogFiles files, List<Segment> segments)
+      throws IOException {
+    for (int i = 0; areThere && i < lost.size(); i++) {
+      OffsetRange range = lost.get(i);
+      ProducerStates states = new ProducerStates(maxProducers);
+      if (i == MAX_EXAMINED_LOSSES || !tryReplayTo(range.from(), replay(segments, states), files)) {
+        LOG.error(
+            "{} may have lost the marker of any transaction from offset {} on",
+            directory,
+            range.from());
+        return;
+      }
+      for (ActiveProducer each : states.active()) {
+        if (each.transactionStartOffset() >= 0) {
+          LOG.error(
+              "{} may have lost the marker of producer {}'s transaction from offset {} on, with offsets {}. Unless another replica has them, the transaction shares the outcome of that producer's next one here, or is aborted",
+              directory,
+              each.producerId(),
+              each.transactionStartOffset(),
+              range);
+        }
+      }
+    }
+  }
+
+  private static boolean tryReplayTo(long offset, ProducerReplay replay, LogFiles files)
+      throws IOException {
+    try {
+      replay.load(files, offset).runUpTo(offset, (_, _) -> {});
+      return true;
+    } catch (DamagedBatchException e) {
+      return false;
+    }
   }
 
   private ProducerReplay replay(List<Segment> segments, ProducerStates states) {

@@ -1,6 +1,7 @@
 package io.millrace.storage.recovery;
 
 import io.millrace.host.Disk;
+import io.millrace.host.LostWrites;
 import io.millrace.protocol.record.TornWrite;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.LostOffsets;
@@ -8,7 +9,9 @@ import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.producer.LogFiles;
+import io.millrace.storage.segment.IndexFile;
 import io.millrace.storage.segment.LinkedSegments;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentSalvage;
@@ -28,10 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class RecoveredSegments {
   /// More records than any segment holds.
   private static final int MAX_IN_A_SEGMENT = Integer.MAX_VALUE / 2;
-
-  /// If deleted files are kept at least this long, a checkpoint records the deletion before they
-  /// are gone.
-  private static final long KEPT_MS = 30_000;
 
   /// The size up to which an invalid last batch is examined. A larger one counts as torn.
   private static final int MAX_EXAMINED_BYTES = 16 << 20;
@@ -168,11 +167,9 @@ final class RecoveredSegments {
   }
 
   /// Whether a missing segment was lost rather than deleted. The files of deleted segments are kept
-  /// until a checkpoint records the deletion, unless the topic configures a shorter delay or the
-  /// disk is full.
+  /// until a checkpoint records the deletion, unless the disk is full.
   private boolean isLost(LogFiles files, SegmentState missing) {
     return missing.sizeInBytes() > 0
-        && config.retention().fileDeleteDelayMs() >= KEPT_MS
         && !known.hasUntracedDeletions()
         && !files.deleted().contains(missing.baseOffset());
   }
@@ -193,7 +190,9 @@ final class RecoveredSegments {
     int size = files.segmentSize(base);
     // The journal knows the offsets of the records that it could not restore.
     boolean hasJournalLoss = findings.journalLoss().segments().contains(base);
-    if (size < expected.sizeInBytes() || (hasJournalLoss && !isReadable(expected))) {
+    // Compaction has merged it with the next, and the checkpoint is of an earlier time.
+    boolean isMerged = !isLast && size > expected.sizeInBytes() && !files.has(next);
+    if (size < expected.sizeInBytes() || isMerged || (hasJournalLoss && !isReadable(expected))) {
       findings.noteEndLost(isLast && !hasJournalLoss);
       salvage(
           files, base, isLast ? RecoveryCase.DAMAGED_BELOW_FLUSHED : RecoveryCase.SEGMENT_MISSING);
@@ -229,7 +228,8 @@ final class RecoveredSegments {
   private boolean isReadable(SegmentState expected) throws IOException {
     int size = expected.sizeInBytes();
     try (Disk.File file =
-        disk.openReadOnly(directory.resolve(LogNames.file(expected.baseOffset(), LogNames.LOG)))) {
+        PartlyReadableFile.open(
+            disk, directory.resolve(LogNames.file(expected.baseOffset(), LogNames.LOG)))) {
       return new SegmentScanner(file, size)
               .scan(0, size, expected.baseOffset(), true, (_, _, _, _) -> true)
           == size;
@@ -251,7 +251,8 @@ final class RecoveredSegments {
     if (size == from) {
       return;
     }
-    Disk.File file = segment.file().acquire();
+    PartlyReadableFile file =
+        PartlyReadableFile.of(disk, segment.file().acquire(), segment.file().path());
     int stop;
     boolean isLast;
     boolean isTorn;
@@ -261,15 +262,19 @@ final class RecoveredSegments {
       stop = scanner.scan(from, size, endOffset, true, (w, at, p, n) -> accept(segment, w, at, n));
       if (stop > from) {
         findings.add(RecoveryCase.VALID_TAIL);
+        if (file.failedReads() == 0) {
+          rewriteLost(segment.file().path(), from, stop);
+        }
         // The name of a segment is durable once any of its bytes are flushed.
         boolean isDurable = flushedSize > 0 && known.tail() != SegmentTails.State.UNFORCED;
         mustForce |= !isDurable || files.segments().getLast() != segment.baseOffset();
       }
-      if (stop == size) {
+      if (stop == size && file.failedReads() == 0) {
         return;
       }
-      isLast = stop >= flushedSize && !isFollowedByValid(files, segment, scanner, stop);
-      isTorn = isLast && !wasWrittenWhole(file, stop, size);
+      isLast =
+          stop < size && stop >= flushedSize && !isFollowedByValid(files, segment, scanner, stop);
+      isTorn = isLast && !wasWrittenWhole(file, stop, size) && file.failedReads() == 0;
       isZero = isTorn && scanner.isZeroFrom(stop);
     } finally {
       segment.file().release();
@@ -283,6 +288,10 @@ final class RecoveredSegments {
           segment.baseOffset(),
           isLast ? RecoveryCase.DAMAGED_LAST_BATCH : RecoveryCase.DAMAGED_BEFORE_VALID);
     }
+  }
+
+  private void rewriteLost(Path path, long from, long to) throws IOException {
+    findings.note(LostWrites.rewrite(disk, path, from, to), RecoveryCase.WRITTEN_AGAIN);
   }
 
   /// Whether the invalid batch at `position` is not the result of an interrupted write.
@@ -309,7 +318,7 @@ final class RecoveredSegments {
 
   private boolean isFollowedByValid(
       LogFiles files, Segment segment, SegmentScanner scanner, int stop) throws IOException {
-    if (scanner.hasValidBatchFrom(stop + 1, endOffset)) {
+    if (scanner.hasValidBatchAfter(stop, endOffset)) {
       return true;
     }
     for (long base : files.segments()) {
@@ -320,15 +329,16 @@ final class RecoveredSegments {
     return false;
   }
 
-  /// Whether a segment holds a valid batch that may follow the accepted ones.
+  /// Whether a segment holds, or may hold, a valid batch that can follow the accepted ones.
   private boolean hasValid(LogFiles files, long base) throws IOException {
     int size = files.segmentSize(base);
     if (size == 0) {
       return false;
     }
     Path path = directory.resolve(LogNames.file(base, LogNames.LOG));
-    try (Disk.File file = disk.openReadOnly(path)) {
-      return new SegmentScanner(file, size).hasValidBatchFrom(0, Math.max(endOffset, base));
+    try (PartlyReadableFile file = PartlyReadableFile.open(disk, path)) {
+      return new SegmentScanner(file, size).hasValidBatchFrom(0, Math.max(endOffset, base))
+          || file.failedReads() > 0;
     }
   }
 
@@ -356,6 +366,13 @@ final class RecoveredSegments {
     endOffset = before == null ? base : Math.max(base, before.nextOffset(before.end()));
     String name = LogNames.file(base, LogNames.LOG);
     SegmentSalvage readable = SegmentSalvage.of(disk, directory.resolve(name), endOffset);
+    findings.noteEndLost(
+        readable.isEndMissing()
+            && files.segments().getLast() == base
+            && !findings.journalLoss().segments().contains(base));
+    if (findings.isEndLost() && (state == null || !state.isExact())) {
+      findings.reserveUntilFinished(readable.endOffset() + LogRecovery.MAX_SINCE_CHECKPOINT);
+    }
     findings.addDamage(why, readable.lostFrom(), 0);
     mustForce = true;
     producers.noteUnindexed(base);
@@ -439,9 +456,24 @@ final class RecoveredSegments {
     }
     for (int i = 0; i < segments.size(); i++) {
       boolean isSealed = i < segments.size() - 1;
+      if (isSealed
+          && segments.get(i + 1).baseOffset() >= (state == null ? 0 : state.offsets().end())) {
+        rewriteIndexes(segments.get(i));
+      }
       segments.get(i).force(isSealed);
       segments.get(i).markNameDurable();
     }
     disk.forceDirectory(directory);
+  }
+
+  /// The fsync of a roll may have failed, and no later start reads the indexes of a sealed segment.
+  private void rewriteIndexes(Segment segment) throws IOException {
+    for (IndexFile index :
+        List.of(
+            segment.offsetIndex().file(),
+            segment.timeIndex().file(),
+            segment.transactionIndex().file())) {
+      var _ = LostWrites.rewrite(disk, index.path(), 0, LogFiles.sizeOf(disk, index.path()));
+    }
   }
 }

@@ -29,6 +29,10 @@ public enum RecoveryCase {
   /// flushed before they become visible.
   VALID_TAIL("has a valid unflushed tail, which was accepted and flushed"),
 
+  /// An fsync had failed, and only the page cache had the last batches.
+  WRITTEN_AGAIN(
+      "had records that a failed fsync had left in the page cache, which were written again"),
+
   /// Beyond the flushed point there is a batch that lacks its end or one of its sectors, and no
   /// valid one after it. That is the write that a crash interrupted. It is truncated.
   TORN_TAIL("has a torn tail, which was truncated"),
@@ -124,6 +128,7 @@ public enum RecoveryCase {
           ENDS_AT_FLUSHED,
           JOURNAL_REPLAYED,
           VALID_TAIL,
+          WRITTEN_AGAIN,
           TORN_TAIL,
           ZERO_TAIL,
           SEALED_SEGMENT_LONGER,

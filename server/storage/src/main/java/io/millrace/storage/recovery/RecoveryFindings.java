@@ -21,6 +21,7 @@ final class RecoveryFindings {
   private final EnumSet<RecoveryCase> cases = EnumSet.noneOf(RecoveryCase.class);
   private final JournalLoss journalLoss;
   private DamageMark damage;
+  private DamageMark provisional = DamageMark.NONE;
 
   /// Whether the last records are lost, so that their offsets are unknown.
   private boolean isEndLost;
@@ -81,9 +82,10 @@ final class RecoveryFindings {
   void addDamage(RecoveryCase found, long lostFrom, long nextOffset) throws IOException {
     cases.add(found);
     DamageMark marked = damage.with(new DamageMark(lostFrom, nextOffset));
-    if (!marked.equals(damage) || !disk.exists(directory.resolve(LogNames.DAMAGED))) {
+    if (!marked.with(provisional).equals(damage)
+        || !disk.exists(directory.resolve(LogNames.DAMAGED))) {
       damage = marked;
-      marked.write(disk, directory);
+      marked.with(provisional).write(disk, directory);
     }
     if (found == RecoveryCase.BEGINNING_MISSING) {
       mark(LogNames.BEGINNING_LOST);
@@ -101,7 +103,7 @@ final class RecoveryFindings {
   /// Notes that the log has damage from `lostFrom` on, at the latest.
   void widenDamage(long lostFrom) throws IOException {
     damage = damage.with(new DamageMark(lostFrom, 0));
-    damage.write(disk, directory);
+    damage.with(provisional).write(disk, directory);
   }
 
   /// The lowest offset that no lost record had, according to earlier starts.
@@ -118,6 +120,11 @@ final class RecoveryFindings {
     if (damage.lostFrom() != Long.MAX_VALUE) {
       damage.write(disk, directory);
     }
+  }
+
+  /// Adds an offset to the next marks, for a start that follows a crash before [#reserve].
+  void reserveUntilFinished(long nextOffset) {
+    provisional = new DamageMark(Long.MAX_VALUE, nextOffset);
   }
 
   boolean isEndLost() {

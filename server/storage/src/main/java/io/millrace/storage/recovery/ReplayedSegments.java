@@ -1,8 +1,10 @@
 package io.millrace.storage.recovery;
 
 import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
 import io.millrace.storage.checkpoint.JournalLoss;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.flush.FrameSummary;
 import io.millrace.storage.flush.JournalFrame;
 import io.millrace.storage.producer.LogFiles;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +96,8 @@ final class ReplayedSegments implements Closeable {
     if (segment == null) {
       return;
     }
-    if (item.dataIn(segment, place.position()) != null) {
+    if (item.dataIn(PartlyReadableFile.of(disk, segment, pathOf(place)), place.position())
+        != null) {
       written.add(pathOf(place));
     } else {
       JournalLoss.inSegment(place.baseOffset(), item.nextOffset())
@@ -117,14 +121,42 @@ final class ReplayedSegments implements Closeable {
       return;
     }
     byte[] bytes = run.bytes().toByteArray();
-    if (run.isDoubtful() && hasOtherData(segment, place.position(), bytes)) {
+    if (run.isDoubtful()
+        && hasOtherData(
+            PartlyReadableFile.of(disk, segment, pathOf(place)), place.position(), bytes)) {
       return;
     }
     if (place.position() > segment.size() && !tryNoteGap(place)) {
       return;
     }
-    segment.write(ByteBuffer.wrap(bytes), place.position());
+    try {
+      segment.write(ByteBuffer.wrap(bytes), place.position());
+    } catch (IOException e) {
+      if (e instanceof DiskFullException || !tryLeaveBadSectors(segment, place, bytes.length)) {
+        throw e;
+      }
+      Objects.requireNonNull(segment(place)).write(ByteBuffer.wrap(bytes), place.position());
+    }
     written.add(pathOf(place));
+  }
+
+  /// Replaces a segment by a copy with zeros for its bad sectors, and closes it. Returns false if
+  /// it has none.
+  private boolean tryLeaveBadSectors(Disk.File segment, JournalFrame.Place place, int count)
+      throws IOException {
+    PartlyReadableFile damaged = PartlyReadableFile.of(disk, segment, pathOf(place));
+    long damageEnd = damaged.findDamageEnd();
+    if (damageEnd == 0) {
+      return false;
+    }
+    // Zeros at the end would look like a write that never happened.
+    JournalLoss.inSegment(
+            place.baseOffset(), damageEnd > place.position() + count ? JournalLoss.UNKNOWN : 0)
+        .addTo(disk, directory.resolve(place.log()));
+    damaged.replaceByCopy();
+    open.remove(pathOf(place));
+    segment.close();
+    return true;
   }
 
   /// A file has zeros where nothing has reached the disk.

@@ -4,6 +4,7 @@ import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.CompactedOffset;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.producer.LogFiles;
@@ -18,13 +19,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Restores lost records to a log from a file `<base offset>.log.restored` that an operator has put
 /// into its directory: a damaged segment that is readable again, or one from a backup. Its batches
-/// are merged in where the log has none. Offsets that the log has skipped stay skipped.
+/// are merged in where the log has none. Offsets that the log has skipped stay skipped. A compacted
+/// log takes only its [LostOffsets], because it has removed other records on purpose.
 ///
 /// Runs before the log is opened. A crash at any moment is harmless: the restore is repeated.
 public final class RestoredSegments {
@@ -35,45 +39,108 @@ public final class RestoredSegments {
   private final Disk disk;
   private final Path directory;
 
+  /// The offsets that may be restored.
+  private final List<OffsetRange> wanted;
+
   /// Batches that are consecutive both in a file and by offset.
   private record Run(Disk.File file, int from, int to, OffsetRange offsets, int lastEpoch) {}
 
-  private RestoredSegments(Disk disk, Path directory) {
+  private RestoredSegments(Disk disk, Path directory, List<OffsetRange> wanted) {
+    this.wanted = wanted;
     this.disk = disk;
     this.directory = directory;
   }
 
   /// Merges all such files into a log. The log then has the mark [LogNames#BEING_TRUNCATED], so
   /// that it is scanned in full.
-  public static void restoreAll(Disk disk, Path directory) throws IOException {
+  public static void restoreAll(Disk disk, Path directory, LogConfig config) throws IOException {
     if (!disk.exists(directory.resolve(LostOffsets.FILE))) {
       return; // Nothing was lost, so the directory need not be listed.
     }
+    boolean isCompacted =
+        config.retention().isCompacting() || CompactedOffset.read(disk, directory) > 0;
     for (String name : disk.list(directory)) {
       Long base = LogNames.offset(name, LogNames.LOG + LogNames.RESTORED).orElse(null);
       if (base != null) {
-        new RestoredSegments(disk, directory).restoreAll(directory.resolve(name), base);
+        List<OffsetRange> wanted =
+            isCompacted
+                ? LostOffsets.read(disk, directory).orElse(List.of())
+                : List.of(new OffsetRange(0, Long.MAX_VALUE));
+        new RestoredSegments(disk, directory, wanted)
+            .restoreFile(directory.resolve(name), base, isCompacted);
       }
     }
   }
 
-  private void restoreAll(Path restored, long base) throws IOException {
-    Path live = directory.resolve(LogNames.file(base, LogNames.LOG));
+  private void restoreFile(Path restored, long base, boolean isCompacted) throws IOException {
+    List<OffsetRange> offsets = new ArrayList<>();
+    for (long target : targets(restored, base)) {
+      offsets.addAll(merge(restored, base, target));
+    }
+    if (offsets.isEmpty()) {
+      LOG.warn("{} has nothing that the log lacks, and is ignored", restored);
+      return;
+    }
+    LOG.warn(
+        "restored offsets {} from {}{}",
+        offsets,
+        restored,
+        isCompacted
+            ? ". If their keys were deleted and the tombstones have expired, these keys are back"
+            : "");
+    disk.delete(restored);
+    disk.forceDirectory(directory);
+  }
+
+  /// The segments for the offsets of a file. Compaction may have joined or split them differently.
+  private List<Long> targets(Path restored, long base) throws IOException {
+    TreeSet<Long> segments = new TreeSet<>(LogFiles.listed(disk, directory).segments());
+    Long before = segments.floor(base);
+    List<Long> targets = new ArrayList<>();
+    targets.add(
+        before != null && before < base && endOfFile(segment(before), before) > base
+            ? before
+            : base);
+    targets.addAll(segments.subSet(base, false, endOfFile(restored, base), false));
+    return targets;
+  }
+
+  private long endOfFile(Path file, long base) throws IOException {
+    return SegmentSalvage.of(disk, file, base).endOffset();
+  }
+
+  private Path segment(long base) {
+    return directory.resolve(LogNames.file(base, LogNames.LOG));
+  }
+
+  /// Merges into the segment at `base`, and returns the offsets that it has gained.
+  private List<OffsetRange> merge(Path restored, long restoredBase, long base) throws IOException {
+    Path live = segment(base);
     try (Disk.@Nullable File own = disk.exists(live) ? disk.openReadOnly(live) : null;
         Disk.File other = disk.openReadOnly(restored)) {
       List<Run> runs =
           own == null ? new ArrayList<>() : runs(own, base, new TreeMap<>(), Long.MAX_VALUE, true);
       long end = endOf(base, runs);
       if (own != null) {
-        long ownEnd = replacesEmptyEnd(other, own, base, end) ? end - 1 : Long.MAX_VALUE;
+        long ownEnd = replacesEmptyEnd(other, own, restoredBase, end) ? end - 1 : Long.MAX_VALUE;
         runs = runs(own, base, new TreeMap<>(), ownEnd, false);
       }
       TreeMap<Long, Run> known = new TreeMap<>();
       runs.forEach(run -> known.put(run.offsets().from(), run));
-      List<Run> taken = runs(other, base, known, end, false);
+      List<Run> taken =
+          runs(
+              other,
+              restoredBase,
+              known,
+              end,
+              false,
+              batch ->
+                  batch.from() >= base
+                      && wanted.stream()
+                          .anyMatch(
+                              range -> range.from() < batch.to() && batch.from() < range.to()));
       if (taken.isEmpty()) {
-        LOG.warn("{} has nothing that the log lacks, and is ignored", restored);
-        return;
+        return List.of();
       }
       runs.addAll(taken);
       if (own != null) {
@@ -85,10 +152,8 @@ public final class RestoredSegments {
       replace(live, base, runs);
       List<OffsetRange> offsets = taken.stream().map(Run::offsets).toList();
       LostOffsets.remove(disk, directory, offsets);
-      LOG.warn("restored offsets {} from {}", offsets, restored);
+      return offsets;
     }
-    disk.delete(restored);
-    disk.forceDirectory(directory);
   }
 
   /// A repair leaves an empty batch in place of a lost one at the end of the log. Returns whether
@@ -121,6 +186,17 @@ public final class RestoredSegments {
       long end,
       boolean withReplacedMarkers)
       throws IOException {
+    return runs(file, base, known, end, withReplacedMarkers, _ -> true);
+  }
+
+  private static List<Run> runs(
+      Disk.File file,
+      long base,
+      NavigableMap<Long, Run> known,
+      long end,
+      boolean withReplacedMarkers,
+      Predicate<OffsetRange> isWanted)
+      throws IOException {
     List<Run> runs = new ArrayList<>();
     int size = (int) Math.min(Integer.MAX_VALUE, file.size());
     for (SegmentSalvage.Part part :
@@ -136,6 +212,7 @@ public final class RestoredSegments {
                 long next = BatchHeader.lastOffset(window, at) + 1;
                 var before = known.floorEntry(next - 1);
                 if (next <= end
+                    && isWanted.test(new OffsetRange(first, next))
                     && (withReplacedMarkers || !EndMarker.isReplacement(window, at))
                     && (before == null || before.getValue().offsets().to() <= first)) {
                   add(
@@ -187,6 +264,8 @@ public final class RestoredSegments {
     }
     disk.open(directory.resolve(LogNames.BEING_TRUNCATED), Disk.OpenMode.CREATE_IF_MISSING).close();
     CompactedOffset.forget(disk, directory);
+    // Later snapshots lack the restored batches, and may have their transactions open.
+    LogFiles.listed(disk, directory).removeSnapshotsAbove(base);
     disk.forceDirectory(directory);
     disk.rename(merged, live);
     disk.delete(directory.resolve(LogNames.file(base, LogNames.OFFSET_INDEX)));

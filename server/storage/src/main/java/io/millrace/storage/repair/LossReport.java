@@ -7,8 +7,8 @@ import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.DamagedBatchException;
-import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.LogSlice;
+import io.millrace.storage.segment.Placeholders;
 import io.millrace.storage.segment.SegmentScanner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -96,11 +96,10 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
     @Override
     public boolean batch(ByteBuffer window, int at, int position, int sizeInBytes) {
       long lastOffset = BatchHeader.lastOffset(window, at);
-      // An empty batch or a replaced marker only covers the offsets of lost records.
       addUpTo(
-          BatchHeader.recordCount(window, at) > 0 && !EndMarker.isReplacement(window, at)
-              ? BatchHeader.baseOffset(window, at)
-              : lastOffset + 1);
+          Placeholders.isPlaceholder(window, at)
+              ? lastOffset + 1
+              : BatchHeader.baseOffset(window, at));
       next = Math.max(next, lastOffset + 1);
       return true;
     }

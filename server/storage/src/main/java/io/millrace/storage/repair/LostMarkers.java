@@ -35,8 +35,14 @@ final class LostMarkers {
     return new LostMarkers(log, List.of(), List.of());
   }
 
-  boolean isEmpty() {
-    return aborted.isEmpty() && commits.isEmpty();
+  /// Whether a marker belongs among these offsets.
+  boolean hasAnyIn(List<OffsetRange> lost) {
+    return !commits.isEmpty()
+        || aborted.stream()
+            .mapToLong(AbortedTransaction::lastOffset)
+            .anyMatch(
+                offset ->
+                    lost.stream().anyMatch(range -> range.from() <= offset && offset < range.to()));
   }
 
   void write(CompactedSegment target, OffsetRange lost) throws IOException {

@@ -2,7 +2,9 @@ package io.millrace.storage.repair;
 
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 
 /// The other replicas of a partition, from which a damaged log recovers its lost records.
 public interface OtherReplicas {
@@ -14,6 +16,12 @@ public interface OtherReplicas {
 
     /// A replica that has all committed records has none at these offsets either.
     record None() implements Answer {}
+
+    /// The replicas that should have them are damaged there too.
+    ///
+    /// @param readableFrom where one of them continues; empty if none does, so that their disks may
+    ///   have failed
+    record DamagedToo(OptionalLong readableFrom) implements Answer {}
 
     /// No other replica could have them.
     record Nobody() implements Answer {}
@@ -39,6 +47,17 @@ public interface OtherReplicas {
 
   /// Requests the first batches of the missing range.
   Answer read(PartitionLog log, OffsetRange missing) throws InterruptedException;
+
+  /// Reads the whole log of a replica that has all committed records, to find out whether it could
+  /// replace this one. Throws if that is not known now.
+  default boolean verifyWholeCopy(PartitionLog log) throws IOException, InterruptedException {
+    return false;
+  }
+
+  /// Whether unreadable records that no replica has were tried often enough to count as lost.
+  default boolean mayGiveUpUnreadable() {
+    return true;
+  }
 
   /// Reports a log whose missing records could not be copied for a while. If another replica has
   /// them and could lead, this replica no longer counts as having them, and is replicated again

@@ -5,7 +5,9 @@ import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,10 +22,15 @@ final class RepairAttempts implements OtherReplicas {
   /// Consumers wait this long. After that the records count as lost.
   private static final Duration REPLICA_TIMEOUT = Duration.ofMinutes(10);
 
+  private static final int ATTEMPTS_BEFORE_LOSS = 3;
+
   private final Clock clock;
   private final OtherReplicas others;
   private Deadline deadline = Deadline.NEVER;
   private int failures;
+
+  /// Whether the other replicas have last responded with damage of their own.
+  private boolean isDamagedElsewhere;
 
   /// Whether the present attempt has stopped for an unavailable replica.
   private boolean awaitsReplica;
@@ -36,6 +43,20 @@ final class RepairAttempts implements OtherReplicas {
   @Override
   public Answer read(PartitionLog log, OffsetRange missing) throws InterruptedException {
     Answer answer = others.read(log, missing);
+    isDamagedElsewhere = answer instanceof Answer.DamagedToo;
+    if (answer instanceof Answer.DamagedToo(OptionalLong readableFrom)) {
+      if (readableFrom.isPresent()) {
+        // Their own repairs come first, and a failed read may succeed again.
+        return failures < ATTEMPTS_BEFORE_LOSS ? new Answer.Unknown() : answer;
+      }
+      answer = new Answer.Unlikely();
+    }
+    if (answer instanceof Answer.Unknown) {
+      LOG.warn(
+          "{} is damaged at offsets {}, and waits for a replica that has all committed records. Start its broker, or remove it from the partition's replicas",
+          log.partition(),
+          missing);
+    }
     if (!(answer instanceof Answer.Unlikely)) {
       return answer;
     }
@@ -53,7 +74,19 @@ final class RepairAttempts implements OtherReplicas {
 
   @Override
   public void handOver(PartitionLog log, long lostFrom) {
-    others.handOver(log, lostFrom);
+    if (!isDamagedElsewhere) {
+      others.handOver(log, lostFrom);
+    }
+  }
+
+  @Override
+  public boolean verifyWholeCopy(PartitionLog log) throws IOException, InterruptedException {
+    return others.verifyWholeCopy(log);
+  }
+
+  @Override
+  public boolean mayGiveUpUnreadable() {
+    return failures + 1 >= ATTEMPTS_BEFORE_LOSS;
   }
 
   int failures() {

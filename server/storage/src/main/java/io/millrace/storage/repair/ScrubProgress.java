@@ -46,7 +46,7 @@ record ScrubProgress(
   }
 
   static Optional<ScrubProgress> read(Disk disk, Path directory) throws IOException {
-    return SmallFile.readText(disk, directory.resolve(FILE)).flatMap(ScrubProgress::parse);
+    return SmallFile.readDispensable(disk, directory.resolve(FILE)).flatMap(ScrubProgress::parse);
   }
 
   private static Optional<ScrubProgress> parse(String text) {

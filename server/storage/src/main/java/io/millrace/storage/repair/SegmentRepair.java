@@ -27,6 +27,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,12 @@ final class SegmentRepair {
   private final List<OffsetRange> copied = new ArrayList<>();
   private final List<OffsetRange> lost = new ArrayList<>();
   private final List<AbortedTransaction> aborted = new ArrayList<>();
+
+  /// The missing offsets at which another replica has no records either.
+  private final List<OffsetRange> absent = new ArrayList<>();
+
+  /// Whether the copied records were compacted to another state than the rest of this log.
+  private boolean isMixed;
 
   /// Finds the aborted transactions in the batches, if the segment's index of them is damaged too.
   private @Nullable ProducerStates replay;
@@ -136,8 +144,17 @@ final class SegmentRepair {
         return false;
       }
       Segment repaired = finish(target);
-      LostMarkers markers = lost.isEmpty() ? LostMarkers.none(log) : findMarkers(repaired);
-      if (!markers.isEmpty()) {
+      boolean differs = repaired.sizeInBytes() != damaged.sizeInBytes();
+      isMixed = differs && log.mayBeCompacted() && !(copied.isEmpty() && absent.isEmpty());
+      if (isMixed && others.verifyWholeCopy(log)) {
+        // Either replica may have removed a tombstone or marker whose records the other still has.
+        others.handOver(log, log.logStartOffset());
+        return false;
+      }
+      List<OffsetRange> gaps =
+          Stream.concat(lost.stream(), absent.stream().filter(_ -> differs)).toList();
+      LostMarkers markers = gaps.isEmpty() ? LostMarkers.none(log) : findMarkers(repaired);
+      if (markers.hasAnyIn(gaps)) {
         // The markers belong between the batches, but only all batches show which ones are lost.
         List<OffsetRange> lostBefore = List.copyOf(lost);
         target.discard();
@@ -185,12 +202,13 @@ final class SegmentRepair {
       CompactedSegment target, Segment damaged, long endOffset, LostMarkers markers)
       throws IOException, InterruptedException {
     copied.clear();
+    absent.clear();
     lost.clear();
     target.drop();
     readAborted(damaged);
     Disk.File file = damaged.file().acquire();
     try {
-      Disk.File patchy = new PartlyReadableFile(file);
+      PartlyReadableFile patchy = PartlyReadableFile.forRepair(disk, file, damaged.file().path());
       int size = damaged.sizeInBytes();
       SegmentSalvage readable =
           SegmentSalvage.of(scanner(patchy, damaged, size), size, damaged.baseOffset());
@@ -211,6 +229,10 @@ final class SegmentRepair {
         if (!copyMissing(target, range, markers)) {
           return false;
         }
+      }
+      if (!lost.isEmpty() && patchy.failedReads() > 0 && !others.mayGiveUpUnreadable()) {
+        throw new IOException(
+            "the offsets " + LossReport.text(lost) + " are unreadable, and will be tried again");
       }
       keepEnd(target, damaged, endOffset);
       return true;
@@ -287,18 +309,20 @@ final class SegmentRepair {
     long next = missing.from();
     while (next < missing.to()) {
       OffsetRange rest = new OffsetRange(next, missing.to());
-      if (missing.to() > log.view().committedOffset()) {
-        return false;
-      }
+
       switch (others.read(log, rest)) {
         case OtherReplicas.Answer.Batches(ByteBuffer bytes) ->
-            next = copy(target, RecordBatches.over(bytes), rest);
-        case OtherReplicas.Answer.None _ -> next = missing.to();
-        case OtherReplicas.Answer.Nobody _ -> {
-          lost.add(rest);
-          markers.write(target, rest);
-          next = missing.to();
-        }
+            next = copy(target, RecordBatches.over(bytes), rest, markers);
+        case OtherReplicas.Answer.None _ -> next = skip(target, rest, absent, markers);
+        case OtherReplicas.Answer.Nobody _ -> next = skip(target, rest, lost, markers);
+        case OtherReplicas.Answer.DamagedToo(OptionalLong readableFrom) ->
+            next =
+                skip(
+                    target,
+                    new OffsetRange(
+                        next, Math.min(missing.to(), readableFrom.orElse(missing.to()))),
+                    lost,
+                    markers);
         case OtherReplicas.Answer.Unknown _, OtherReplicas.Answer.Unlikely _ -> {
           return false;
         }
@@ -307,8 +331,20 @@ final class SegmentRepair {
     return true;
   }
 
+  /// Leaves a gap, and adds it to `gaps`. Returns the offset after it.
+  private static long skip(
+      CompactedSegment target, OffsetRange gap, List<OffsetRange> gaps, LostMarkers markers)
+      throws IOException {
+    if (!gap.isEmpty()) {
+      gaps.add(gap);
+      markers.write(target, gap);
+    }
+    return gap.to();
+  }
+
   /// Copies batches that are missing. Returns the offset after them.
-  private long copy(CompactedSegment target, BatchCursor batch, OffsetRange missing)
+  private long copy(
+      CompactedSegment target, BatchCursor batch, OffsetRange missing, LostMarkers markers)
       throws IOException {
     long next = missing.from();
     while (batch.next() && batch.lastOffset() < missing.to()) {
@@ -317,12 +353,15 @@ final class SegmentRepair {
           || batch.partitionLeaderEpoch() != log.epochAt(batch.baseOffset())) {
         throw new IOException("another replica has different records at offset " + next);
       }
+      var _ = skip(target, new OffsetRange(next, batch.baseOffset()), absent, markers);
       write(target, batch);
       copied.add(new OffsetRange(batch.baseOffset(), batch.nextOffset()));
       next = batch.nextOffset();
     }
     // The replica's batches continue after the missing offsets, so it has no more of them.
-    return batch.status() == BatchStatus.COMPLETE ? missing.to() : next;
+    return batch.status() == BatchStatus.COMPLETE
+        ? skip(target, new OffsetRange(next, missing.to()), absent, markers)
+        : next;
   }
 
   /// The transaction index is a separate file, and may be intact.
@@ -341,16 +380,24 @@ final class SegmentRepair {
   }
 
   private boolean run(SegmentSwap swap, Segment damaged, Segment repaired) throws IOException {
-    if (!lost.isEmpty()) {
+    boolean keepsFile = !lost.isEmpty() || isMixed;
+    if (keepsFile) {
       LostOffsets.add(disk, path, lost);
     }
     if (!copied.isEmpty()) {
       log.reshaping().forgetCompacted();
     }
-    if (!swap.run(List.of(damaged), repaired, !lost.isEmpty())) {
+    if (!swap.run(List.of(damaged), repaired, keepsFile)) {
       return false;
     }
     log.home().damages().noteFound();
+    if (isMixed) {
+      LOG.error(
+          "{} of {} was repaired from a replica that may be compacted differently, because none is whole and in sync. Keys that had records at offsets {} may show a deleted, aborted or earlier value",
+          damaged,
+          log.partition(),
+          LossReport.text(Stream.concat(copied.stream(), absent.stream()).toList()));
+    }
     if (lost.isEmpty()) {
       LOG.warn(
           "{} of {} was damaged and is repaired; copied from other replicas: {}",

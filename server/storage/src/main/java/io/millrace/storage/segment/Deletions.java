@@ -10,9 +10,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -45,7 +48,8 @@ public final class Deletions {
     long remove(long bytes) throws IOException;
   }
 
-  private record Pending(long sinceNanos, long dueNanos, Files files) {}
+  /// @param isTrace whether the files show a start that their segments were deleted, not lost
+  private record Pending(long sinceNanos, long dueNanos, boolean isTrace, Files files) {}
 
   private final Host host;
   private final Removal beforeUntraced;
@@ -86,6 +90,7 @@ public final class Deletions {
     }
     add(
         delayMs,
+        suffix.equals(LogNames.DELETED),
         bytes -> {
           long freed = 0;
           while (freed < bytes && !renamed.isEmpty()) {
@@ -98,12 +103,12 @@ public final class Deletions {
   }
 
   public void addFile(Path file, long delayMs) {
-    add(delayMs, _ -> removeFile(host.disk(), file));
+    add(delayMs, true, _ -> removeFile(host.disk(), file));
   }
 
   /// Deletes a partition's directory with all files in it.
   public void addDirectory(Path directory, long delayMs) {
-    add(delayMs, bytes -> remove(host.disk(), directory, bytes));
+    add(delayMs, false, bytes -> remove(host.disk(), directory, bytes));
   }
 
   /// Removes a partition's directory with all files in it.
@@ -134,12 +139,12 @@ public final class Deletions {
     return size;
   }
 
-  private void add(long delayMs, Files files) {
+  private void add(long delayMs, boolean isTrace, Files files) {
     long now = host.clock().nanos();
     long dueNanos = now + Math.min(delayMs, Integer.MAX_VALUE) * 1_000_000L;
     lock.lock();
     try {
-      pending.add(new Pending(now, dueNanos, files));
+      pending.add(new Pending(now, dueNanos, isTrace, files));
     } finally {
       lock.unlock();
     }
@@ -156,11 +161,21 @@ public final class Deletions {
   }
 
   /// Removes some of the files whose delay has expired.
-  public void runDue() {
+  ///
+  /// @param beforeTraces runs first if files of deleted segments are among them
+  public void runDue(Removal beforeTraces) throws IOException {
     long now = host.clock().nanos();
-    run(
-        next -> now - next.dueNanos >= 0,
-        next -> ROUND_BYTES * (1 + (now - next.dueNanos) / 1_000_000_000L));
+    Set<Pending> due = Collections.newSetFromMap(new IdentityHashMap<>());
+    lock.lock();
+    try {
+      pending.stream().filter(next -> now - next.dueNanos >= 0).forEach(due::add);
+    } finally {
+      lock.unlock();
+    }
+    if (due.stream().anyMatch(Pending::isTrace)) {
+      beforeTraces.run();
+    }
+    run(due::contains, next -> ROUND_BYTES * (1 + (now - next.dueNanos) / 1_000_000_000L));
   }
 
   /// Removes files before their delay has expired, because the disk is short of space.

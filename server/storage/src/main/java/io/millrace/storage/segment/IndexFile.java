@@ -3,6 +3,7 @@ package io.millrace.storage.segment;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.PartlyReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -311,8 +312,12 @@ public final class IndexFile {
 
   private void readExactly(Disk.File file, ByteBuffer target, long position) throws IOException {
     int wanted = target.remaining();
-    if (file.read(target, position) != wanted) {
+    PartlyReadableFile patchy = PartlyReadableFile.of(disk, file, path());
+    if (patchy.read(target, position) != wanted) {
       throw new CorruptIndexException(path() + " ends before byte " + (position + wanted));
+    }
+    if (patchy.failedReads() > 0) {
+      throw new CorruptIndexException(path() + " has an unreadable sector");
     }
   }
 }

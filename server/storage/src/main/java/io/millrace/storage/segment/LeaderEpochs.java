@@ -100,7 +100,8 @@ public record LeaderEpochs(List<Entry> entries) {
   /// The offset at which the last epoch began, according to the file in a log's directory; 0 if
   /// unknown.
   public static long lastStart(Disk disk, Path directory) throws IOException {
-    String text = SmallFile.readText(disk, directory.resolve(LogNames.LEADER_EPOCHS)).orElse("");
+    String text =
+        SmallFile.readDispensable(disk, directory.resolve(LogNames.LEADER_EPOCHS)).orElse("");
     String last = text.strip().substring(text.strip().lastIndexOf('\n') + 1);
     try {
       return last.contains(" ") ? Long.parseLong(last.substring(last.indexOf(' ') + 1)) : 0;

@@ -90,6 +90,11 @@ public final class LogSlice implements RecordData, Closeable {
     return new LogSlice(owner.getAndSet(null), file, parts, endOffset, hasMoreBehind, false);
   }
 
+  /// The same batches in another file, which has nothing else.
+  LogSlice copiedTo(MemoryFile copy) {
+    return new LogSlice(null, copy, List.of(new Range(0, sizeInBytes)), endOffset, isCut, isSparse);
+  }
+
   /// A slice without bytes and without a file.
   public static LogSlice none() {
     return NONE;
@@ -189,6 +194,8 @@ public final class LogSlice implements RecordData, Closeable {
     SegmentFile held = owner.getAndSet(null);
     if (held != null) {
       held.release();
+    } else if (file instanceof MemoryFile memory) {
+      memory.close();
     }
   }
 }

@@ -6,8 +6,8 @@ import java.nio.ReadOnlyBufferException;
 
 /// Bytes in memory, for code that reads batches from a file.
 
-final class MemoryFile implements Disk.File {
-  private final ByteBuffer bytes;
+class MemoryFile implements Disk.File {
+  private volatile ByteBuffer bytes;
 
   MemoryFile(ByteBuffer bytes) {
     this.bytes = bytes.slice();
@@ -15,12 +15,20 @@ final class MemoryFile implements Disk.File {
 
   @Override
   public int read(ByteBuffer target, long position) {
-    if (position >= bytes.limit()) {
+    ByteBuffer all = bytes;
+    if (position >= all.limit()) {
       return -1;
     }
-    int count = (int) Math.min(target.remaining(), bytes.limit() - position);
-    target.put(bytes.slice((int) position, count));
+    int count = (int) Math.min(target.remaining(), all.limit() - position);
+    target.put(all.slice((int) position, count));
     return count;
+  }
+
+  /// Makes the file empty, and returns its size before.
+  final int drop() {
+    int size = bytes.limit();
+    bytes = ByteBuffer.allocate(0);
+    return size;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.millrace.host.DiskFullException;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.log.SegmentSwap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -240,6 +241,15 @@ public final class Segment {
     return offset - baseOffset <= Integer.MAX_VALUE;
   }
 
+  /// Whether the file can be appended to. Linux has to read its last block for that.
+  public boolean isEndReadable() {
+    try {
+      return sizeInBytes() == 0 || file.readFully(ByteBuffer.allocate(1), sizeInBytes() - 1);
+    } catch (IOException e) {
+      return false; // Readers and the scrubber report the damage.
+    }
+  }
+
   /// Whether the next append, which has `bytes` bytes, ends at `lastOffset` and has `timestamp`,
   /// needs a new segment. `jitterMs` is subtracted from `segment.ms`.
   public boolean mustRoll(
@@ -404,7 +414,9 @@ public final class Segment {
     Disk.File open = file.acquire();
     int stop;
     try {
-      stop = new SegmentScanner(open, size).scan(0, size, baseOffset, false, builder);
+      stop =
+          new SegmentScanner(PartlyReadableFile.of(disk, open, file.path()), size)
+              .scan(0, size, baseOffset, false, builder);
     } finally {
       file.release();
     }

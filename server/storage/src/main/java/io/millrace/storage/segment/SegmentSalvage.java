@@ -3,6 +3,7 @@ package io.millrace.storage.segment;
 import io.millrace.host.Disk;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.file.PartlyReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ public final class SegmentSalvage {
 
   /// Reads a whole file. Batches below `firstOffset` do not count as valid.
   public static SegmentSalvage of(Disk disk, Path damaged, long firstOffset) throws IOException {
-    try (Disk.File file = disk.openReadOnly(damaged)) {
+    try (Disk.File file = PartlyReadableFile.open(disk, damaged)) {
       int size = (int) Math.min(Integer.MAX_VALUE, file.size());
       return of(new SegmentScanner(file, size), size, firstOffset);
     }
@@ -105,7 +106,7 @@ public final class SegmentSalvage {
 
   /// Writes the valid batches of the file `damaged` to a new one, and makes them durable.
   public void copy(Disk disk, Path damaged, Path path) throws IOException {
-    try (Disk.File source = disk.openReadOnly(damaged);
+    try (PartlyReadableFile source = PartlyReadableFile.open(disk, damaged);
         Disk.File target = disk.open(path, Disk.OpenMode.CREATE_IF_MISSING)) {
       target.truncate(0);
       ByteBuffer buffer = ByteBuffer.allocate(COPY_BYTES);
@@ -118,6 +119,13 @@ public final class SegmentSalvage {
           position += buffer.limit();
           end += buffer.limit();
         }
+      }
+      if (source.failedReads() > 0
+          && of(new SegmentScanner(target, (int) end), (int) end, 0).lostFrom != Long.MAX_VALUE) {
+        throw new IOException(
+            "another sector of "
+                + damaged
+                + " has failed while its valid batches were copied. Check the disk, and start again");
       }
       target.force();
     }

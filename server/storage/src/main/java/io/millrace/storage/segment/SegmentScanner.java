@@ -32,6 +32,9 @@ public final class SegmentScanner {
   private ByteBuffer window = ByteBuffer.allocate(HEADER_CHUNK).limit(0);
   private int windowPosition;
 
+  /// No more than the header of a batch is read beyond the range of a scan.
+  private int readAheadEnd;
+
   /// The number of bytes whose checksums were computed.
   private long checkedBytes;
 
@@ -47,6 +50,7 @@ public final class SegmentScanner {
   public SegmentScanner(Disk.File file, int fileSize) {
     this.file = file;
     this.fileSize = fileSize;
+    this.readAheadEnd = fileSize;
   }
 
   /// Sets the known epochs and end of the log. Then a batch is valid only if it ends below
@@ -82,6 +86,15 @@ public final class SegmentScanner {
   public int scan(int from, int to, long firstOffset, boolean verify, Visitor visitor)
       throws IOException {
     expectedOffset = firstOffset;
+    readAheadEnd = (int) Math.min(fileSize, (long) to + BatchHeader.SIZE);
+    try {
+      return scan(from, to, verify, visitor);
+    } finally {
+      readAheadEnd = fileSize;
+    }
+  }
+
+  private int scan(int from, int to, boolean verify, Visitor visitor) throws IOException {
     int position = from;
     while (position < to) {
       int size = validBatchAt(position, to, expectedOffset, verify);
@@ -91,7 +104,7 @@ public final class SegmentScanner {
       int at = position - windowPosition;
       long next = BatchHeader.lastOffset(window, at) + 1;
       if (verify && BatchHeader.baseOffset(window, at) > expectedOffset) {
-        if (isContradicted(position + size, to, next)) {
+        if (isContradicted(position + size, next)) {
           return position;
         }
         fill(position, BatchHeader.SIZE, DATA_CHUNK);
@@ -113,9 +126,8 @@ public final class SegmentScanner {
 
   /// Whether the batch at `position` contradicts the one before it, by beginning below `next`. The
   /// checksum does not cover the offset of a batch, so a batch after a gap may have a wrong one.
-  private boolean isContradicted(int position, int to, long next) throws IOException {
-    return to - position >= BatchHeader.SIZE
-        && fill(position, BatchHeader.SIZE, HEADER_CHUNK)
+  private boolean isContradicted(int position, long next) throws IOException {
+    return fill(position, BatchHeader.SIZE, HEADER_CHUNK)
         && BatchHeader.isPlausible(window, position - windowPosition, expectedOffset)
         && BatchHeader.baseOffset(window, position - windowPosition) < next;
   }
@@ -181,7 +193,7 @@ public final class SegmentScanner {
     if ((long) position + size > fileSize) {
       return false;
     }
-    int wanted = Math.min(Math.max(size, chunk), fileSize - position);
+    int wanted = Math.max(size, Math.min(chunk, readAheadEnd - position));
     if (window.capacity() < wanted) {
       window = ByteBuffer.allocate(wanted);
     } else if (position > windowPosition && position - windowPosition < window.limit()) {
@@ -203,26 +215,39 @@ public final class SegmentScanner {
   /// If the bytes look like many large batches, the search could take very long. It then gives up
   /// and returns true, so that the bytes are quarantined rather than truncated.
   public boolean hasValidBatchFrom(int from, long minOffset) throws IOException {
-    return search(from, minOffset) >= 0 || checkedBytes > MAX_REREADS * fileSize;
+    return search(from, from, from, minOffset) >= 0 || hasGivenUp();
+  }
+
+  /// The same after the invalid batch at `bad`.
+  public boolean hasValidBatchAfter(int bad, long minOffset) throws IOException {
+    return nextValidBatch(bad, minOffset) >= 0 || hasGivenUp();
+  }
+
+  private boolean hasGivenUp() {
+    return checkedBytes > MAX_REREADS * fileSize;
   }
 
   /// The position of the first valid batch after the invalid one at `bad`, with an offset of at
   /// least `minOffset`; -1 if there is none.
   public int nextValidBatch(int bad, long minOffset) throws IOException {
+    long next = bad;
     if (fileSize - bad >= BatchHeader.SIZE && fill(bad, BatchHeader.SIZE, DATA_CHUNK)) {
-      // First try where the bad batch's length points, because a record may contain bytes that look
-      // like a batch.
-      long next = bad + BatchHeader.sizeInBytes(window, bad - windowPosition);
-      if (next > bad
-          && next < fileSize
-          && validBatchAt((int) next, fileSize, minOffset, true) > 0) {
-        return (int) next;
+      int at = bad - windowPosition;
+      long claimedEnd = bad + BatchHeader.sizeInBytes(window, at);
+      next = BatchHeader.isPlausible(window, at, minOffset) ? claimedEnd : bad;
+      if (claimedEnd > bad
+          && claimedEnd < fileSize
+          && validBatchAt((int) claimedEnd, fileSize, minOffset, true) > 0) {
+        return (int) claimedEnd;
       }
     }
-    return search(bad + 1, minOffset);
+    return search(bad + 1, bad, next, minOffset);
   }
 
-  private int search(int from, long minOffset) throws IOException {
+  /// Finds the first valid batch from `from` on. A record may contain whole batches. So one within
+  /// the batch from `bad` to `claimedEnd` counts only if it proves that length wrong: the checksum
+  /// holds for the bytes before it.
+  private int search(int from, int bad, long claimedEnd, long minOffset) throws IOException {
     checkedBytes = 0;
     for (int position = from; position <= fileSize - BatchHeader.SIZE; position++) {
       if (!fill(position, BatchHeader.SIZE, DATA_CHUNK)) {
@@ -232,10 +257,12 @@ public final class SegmentScanner {
       if (window.get(at + 16) == RecordBatches.MAGIC
           && BatchHeader.isPlausible(window, at, minOffset)
           && BatchHeader.baseOffset(window, at) - minOffset <= Integer.MAX_VALUE) {
-        if (validBatchAt(position, fileSize, minOffset, true) > 0) {
+        if (validBatchAt(position, fileSize, minOffset, true) > 0
+            && (position >= claimedEnd
+                || (position - bad >= BatchHeader.SIZE && isIntact(bad, position - bad)))) {
           return position;
         }
-        if (checkedBytes > MAX_REREADS * fileSize) {
+        if (hasGivenUp()) {
           return -1;
         }
       }

@@ -302,7 +302,7 @@ final class JournalTest {
 
   private PartitionLog watched(PartitionLog log, int index) {
     History history = histories.get(index);
-    log.setFlushListener(() -> history.flushed = Math.min(log.flushedOffset(), history.cut));
+    log.setListener(_ -> history.flushed = Math.min(log.flushedOffset(), history.cut));
     return log;
   }
 

@@ -20,7 +20,7 @@ public final class ManualRound {
         }
 
         @Override
-        public void onFlushed() {}
+        public void onFlushed(Wakeups wakeups) {}
       };
 
   private final Journal journal;

@@ -36,7 +36,7 @@ final class FailureTest {
       // Waits for the flusher's own round. After log.flush() that round may still be running, and
       // would fail the directory before the second append.
       Semaphore flushed = new Semaphore(0);
-      log.setFlushListener(flushed::release);
+      log.setListener(_ -> flushed.release());
       append(log, batch(1, 10, 1));
       flushed.acquire();
       assertThat(log.flushedOffset()).isEqualTo(1);

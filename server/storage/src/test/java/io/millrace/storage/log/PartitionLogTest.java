@@ -286,7 +286,7 @@ final class PartitionLogTest {
       log.reshaping().deleteExpired(System.currentTimeMillis());
       assertThat(log.view().segments().first().baseOffset()).isEqualTo(18);
       assertThat(log.logStartOffset()).isEqualTo(18);
-      directory.home().deletions().runDue();
+      directory.home().deletions().runDue(() -> {});
       assertThat(held.file().read(ByteBuffer.allocate(10), held.position())).isEqualTo(10);
     }
     assertThat(Fixture.names(path).stream().filter(name -> name.endsWith(".log")))
@@ -342,7 +342,7 @@ final class PartitionLogTest {
   void flushesByTheModeOfTheTopic() throws IOException, InterruptedException {
     PartitionLog fsync = log(CONFIG);
     var flushed = new java.util.concurrent.Semaphore(0);
-    fsync.setFlushListener(flushed::release);
+    fsync.setListener(_ -> flushed.release());
     append(fsync, batch(1, 10, 1));
     flushed.acquire();
     assertThat(fsync.flushedOffset()).isEqualTo(1);

@@ -127,11 +127,11 @@ class SegmentSwapTest {
     disk.hasRoomFor =
         path ->
             trouble != Trouble.FULL
-                || !path.getFileName().toString().startsWith(DirectoryCheckpoint.FILE)
+                || !String.valueOf(path.getFileName()).startsWith(DirectoryCheckpoint.FILE)
                 || room.nextInt(3) == 0;
     LogDirectory directory = open(Fixture.withDisk(host, disk));
     PartitionLog log = directory.log(Fixture.PARTITION).orElseThrow();
-    log.setFlushListener(() -> flushed = Math.max(flushed, log.flushedOffset()));
+    log.setListener(_ -> flushed = Math.max(flushed, log.flushedOffset()));
     directory.compactWith(new CompactionOptions(true, Duration.ofMillis(2), 4_000, 1e9));
     while (!directory.isFailed()) {
       disk.failsForce |= trouble == Trouble.FAILING && random.nextInt(200) == 0;

@@ -214,7 +214,7 @@ final class SimulatedLogTest {
     for (int i = 0; i < PARTITIONS; i++) {
       int index = i;
       PartitionLog log = logs.get(i);
-      log.setFlushListener(() -> flushed[index] = (int) (log.flushedOffset() / 2));
+      log.setListener(_ -> flushed[index] = (int) (log.flushedOffset() / 2));
     }
     while (true) {
       int i = random.nextInt(PARTITIONS);

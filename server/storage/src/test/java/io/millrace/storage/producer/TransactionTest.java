@@ -113,7 +113,7 @@ final class TransactionTest {
     log.flush();
     long start = log.advanceLogStartOffset(log.view().segments().get(4).baseOffset());
     assertThat(log.reshaping().deleteExpired(0)).isEqualTo(4);
-    directory.home().deletions().runDue();
+    directory.home().deletions().runDue(() -> {});
     assertThat(Fixture.names(path))
         .noneMatch(name -> name.endsWith(".deleted"))
         .filteredOn(name -> name.endsWith(".txnindex"))

@@ -482,6 +482,23 @@ final class RecoveryTest {
   }
 
   @Test
+  void aDamagedCheckpointDoesNotBringDeletedRecordsBack() throws IOException {
+    Path path = temporary.resolve("live");
+    copy = temporary.resolve("copy");
+    try (LogDirectory directory = Fixture.open(path)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      for (int i = 0; i < 3; i++) {
+        append(log, batch(1, 300, i));
+      }
+      log.flush();
+      log.advanceLogStartOffset(2);
+      Fixture.copy(path, copy);
+    }
+    change(copy.resolve(DirectoryCheckpoint.FILE), 30, 0x55);
+    reopen(2, 3, RecoveryCase.NO_CHECKPOINT, RecoveryCase.VALID_TAIL);
+  }
+
+  @Test
   void tornTailWithoutACheckpoint() throws IOException {
     crashWith(7, 4);
     Files.delete(copy.resolve(DirectoryCheckpoint.FILE));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.ConfigBuilder;
 import io.millrace.storage.Fixture;
+import io.millrace.storage.checkpoint.CompactedOffset;
+import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
@@ -13,6 +15,8 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -169,5 +173,25 @@ final class LossReportTest {
       }
     }
     assertLacks(List.of(), List.of(), segment(3, LogNames.QUARANTINED));
+  }
+
+  /// Offset 3 has been compacted away, the segment from there has been joined with the first, and 4
+  /// is lost.
+  @Test
+  void aCompactedLogTakesOnlyWhatItHasLostIntoTheSegmentThatCoversIt() throws IOException {
+    Path backup = temporary.resolve("backup");
+    Files.move(segment(3, ""), backup);
+    byte[] bytes = Files.readAllBytes(backup);
+    Files.write(
+        segment(0, ""),
+        Arrays.copyOfRange(bytes, 2 * BATCH_BYTES, bytes.length),
+        StandardOpenOption.APPEND);
+    Path folder = copy.resolve(Fixture.PARTITION.toString());
+    LostOffsets.add(Fixture.host().disk(), folder, List.of(new OffsetRange(4, 5)));
+    CompactedOffset.write(Fixture.host().disk(), folder, 6);
+
+    Files.copy(backup, segment(3, LogNames.RESTORED));
+
+    assertLacks(List.of(3L), List.of());
   }
 }

@@ -44,11 +44,11 @@ final class DeletionsTest {
         () -> {
           deleteFiles(8);
           for (int left : List.of(7, 5, 2)) {
-            deletions.runDue();
+            deletions.runDue(() -> {});
             assertThat(disk.list(DIRECTORY)).hasSize(left);
             host.clock().sleep(Duration.ofSeconds(1));
           }
-          deletions.runDue();
+          deletions.runDue(() -> {});
           assertThat(disk.exists(DIRECTORY)).isFalse();
           assertThat(deletions.arePending()).isFalse();
         });
@@ -61,7 +61,7 @@ final class DeletionsTest {
         "delete",
         () -> {
           deleteFiles(8);
-          deletions.runDue();
+          deletions.runDue(() -> {});
           host.clock().sleep(Duration.ofSeconds(1));
           deletions.runEarly();
           assertThat(disk.exists(DIRECTORY)).isFalse();

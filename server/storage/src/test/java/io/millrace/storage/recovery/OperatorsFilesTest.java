@@ -1,0 +1,146 @@
+package io.millrace.storage.recovery;
+
+import static io.millrace.storage.Fixture.batch;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.storage.ConfigBuilder;
+import io.millrace.storage.Fixture;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.file.Durability;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.repair.LossReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Files that were removed, moved or put back while the node was down are not taken for the result
+/// of its own work.
+final class OperatorsFilesTest {
+  /// Segments of three batches, whose files are removed without a delay.
+  private static final LogConfig CONFIG =
+      ConfigBuilder.from(Fixture.CONFIG).segmentBytes(1200).build();
+
+  @TempDir Path data;
+  @TempDir Path copy;
+
+  private static PartitionLog append(LogDirectory directory, int count) throws IOException {
+    PartitionLog log = Fixture.openLog(directory, CONFIG);
+    for (int i = 0; i < count; i++) {
+      Fixture.append(log, batch(1, 300, i));
+    }
+    log.flush();
+    log.noteCommitted(log.logEndOffset());
+    return log;
+  }
+
+  private static boolean isDamaged(Path path) throws IOException {
+    try (LogDirectory directory = Fixture.open(path)) {
+      return Fixture.openLog(directory, CONFIG).damage().isUnresolved();
+    }
+  }
+
+  @Test
+  void aMissingFirstSegmentIsLostWhateverTheDelayOfDeletions() throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      append(directory, 9);
+    }
+    Files.delete(Fixture.logFile(data, 0));
+    assertThat(isDamaged(data)).isTrue();
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(120)
+  void aDeletedSegmentLeavesItsTraceUntilACheckpointHasTheDeletion() throws Exception {
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = append(directory, 9);
+      directory.checkpoint();
+      log.followLogStartOffset(3);
+      log.reshaping().deleteExpired(0);
+      while (Fixture.names(data).stream().anyMatch(name -> name.startsWith(LogNames.file(0, "")))) {
+        Thread.sleep(10);
+      }
+      Fixture.copy(data, copy);
+    }
+    assertThat(isDamaged(copy)).isFalse();
+  }
+
+  @Test
+  void laterSegmentsBesideAnUnpackedBackupAreFoundAtOnce() throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      append(directory, 1);
+    }
+    Fixture.copy(data, copy);
+    try (LogDirectory directory = Fixture.open(data)) {
+      append(directory, 5);
+    }
+    Files.copy(Fixture.logFile(data, 3), Fixture.logFile(copy, 3));
+    try (LogDirectory directory = Fixture.open(copy)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      assertThat(log.logEndOffset()).isEqualTo(6);
+      assertThat(LossReport.of(log).orElseThrow().missing()).containsExactly(new OffsetRange(1, 3));
+    }
+  }
+
+  @Test
+  void deletedRecordsStayDeletedInAPartitionThatWasMovedAlone() throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      append(directory, 9).followLogStartOffset(2);
+    }
+    String name = Fixture.PARTITION.toString();
+    Fixture.copy(data.resolve(name), copy.resolve(name));
+    Files.copy(data.resolve("meta.properties"), copy.resolve("meta.properties"));
+
+    Fixture.open(copy).close(); // a start that fails before it opens the log
+    try (LogDirectory directory = Fixture.open(copy)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      assertThat(log.logStartOffset()).isEqualTo(2);
+      log.truncateFullyAndStartAt(0);
+      assertThat(Fixture.names(copy)).doesNotContain("start-offset");
+    }
+  }
+
+  @Test
+  void aJournalThatWasRemovedAfterACrashIsMissed() throws IOException {
+    try (LogDirectory directory = LogDirectory.open(Fixture.host(), data, Fixture.withJournal())) {
+      PartitionLog log = append(directory, 1);
+      Fixture.append(log, batch(1, 10, 0));
+      while (log.flushedOffset() < 2) {
+        Thread.onSpinWait();
+      }
+      Fixture.copy(data, copy);
+    }
+    try (var journal = Files.newDirectoryStream(copy, "millrace-journal-*")) {
+      for (Path file : journal) {
+        Files.delete(file);
+      }
+    }
+    assertThat(isDamaged(copy)).isTrue();
+    assertThat(isDamaged(data)).isFalse();
+  }
+
+  @Test
+  void offsetsAreSkippedAfterAPowerLossHasTakenCommittedRecords() throws IOException {
+    LogConfig cached = ConfigBuilder.from(Fixture.CONFIG).durability(Durability.REPLICATED).build();
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = Fixture.openLog(directory, cached);
+      Fixture.append(log, batch(5, 10, 0));
+      log.setHighWatermark(() -> 5);
+      directory.checkpoint();
+      Fixture.copy(data, copy);
+    }
+    Files.write(Fixture.logFile(copy, 0), new byte[0]);
+    try (LogDirectory directory = Fixture.open(copy)) {
+      PartitionLog log = Fixture.openLog(directory, cached);
+      log.beginLeading(1, false);
+      assertThat(log.logEndOffset()).isGreaterThan(LogRecovery.MAX_SINCE_CHECKPOINT);
+    }
+  }
+}
