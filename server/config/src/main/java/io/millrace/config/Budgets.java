@@ -12,7 +12,6 @@ import io.millrace.metadata.config.Config;
 /// @param segmentBytes sealed segments
 /// @param partitions `max.partitions.per.broker`
 /// @param connectionBytes the heap for connections
-/// @param writeBufferBytes the memory outside the heap for records that wait for their segments
 /// @param tableBytes `table.buffer.bytes`: the files of tables that are being written
 public record Budgets(
     Coordinators coordinators,
@@ -21,7 +20,7 @@ public record Budgets(
     int partitions,
     Descriptors descriptors,
     long connectionBytes,
-    long writeBufferBytes,
+    DirectMemory directMemory,
     long tableBytes) {
 
   /// The heap that a partition replica with a few segments takes, its metadata included.
@@ -45,6 +44,22 @@ public record Budgets(
   /// @param schemaBytes `schema.registry.max.bytes`: the schemas of the registry
   public record Coordinators(
       long groupBytes, long transactionBytes, long shareBytes, long schemaBytes) {}
+
+  /// The memory outside the heap that the JVM allows for buffers.
+  public record DirectMemory(long bytes) {
+    /// The read buffer that every connection has.
+    public static final int READ_BUFFER_BYTES = 8 << 10;
+
+    /// The share of records that wait for their segments.
+    public long writeBufferBytes() {
+      return Math.min(bytes / 4, MAX_WRITE_BUFFER_BYTES);
+    }
+
+    /// How many connections may have their read buffers here.
+    public int connections() {
+      return Math.clamp(bytes / 4 / READ_BUFFER_BYTES, 1, Integer.MAX_VALUE);
+    }
+  }
 
   /// The file descriptors of a node.
   ///
@@ -85,7 +100,7 @@ public record Budgets(
             .orElse((int) (heap * 3 / 10 / PARTITION_BYTES)),
         descriptors,
         heap / 8,
-        Math.min(machine.bufferBytes() / 4, MAX_WRITE_BUFFER_BYTES),
+        new DirectMemory(machine.bufferBytes()),
         config.find(BrokerKeys.TABLE_BUFFER_BYTES).orElse(Math.min(heap / 12, MAX_TABLE_BYTES)));
   }
 
@@ -101,8 +116,12 @@ public record Budgets(
         config.get(BrokerKeys.HTTP_MAX_REQUEST_RATE));
   }
 
-  /// The maximum number of client connections without TLS that the heap and the descriptors allow.
+  /// The maximum number of client connections without TLS that the memory and the descriptors
+  /// allow.
   public int connections() {
-    return (int) Math.min(descriptors.maxConnections(), connectionBytes / CONNECTION_BYTES);
+    return (int)
+        Math.min(
+            Math.min(descriptors.maxConnections(), directMemory.connections()),
+            connectionBytes / CONNECTION_BYTES);
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
 import io.millrace.host.Disk;
+import io.millrace.host.LostWrites;
 import io.millrace.metadata.log.MetadataLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -182,6 +183,9 @@ final class EngineLog {
       }
       return last;
     }
+    if (last > committed) {
+      makeDurable(path, scan.end());
+    }
     if (!isWhole) {
       if (scan.ending() == SegmentScan.Ending.TORN) {
         LOG.info(
@@ -199,6 +203,16 @@ final class EngineLog {
       disk.rename(path, current.resolve("log_" + segment.first + "-" + last)); // C, D
     }
     return last;
+  }
+
+  /// The engine counts every entry that it finds as flushed, and tells the leader so.
+  private void makeDurable(Path path, long end) throws IOException {
+    if (LostWrites.rewrite(disk, path, 0, end)) {
+      LOG.warn("{} had entries that only the page cache held. They were written again", path);
+    }
+    try (Disk.File file = disk.open(path, Disk.OpenMode.EXISTING)) {
+      file.force();
+    }
   }
 
   private static MetadataLogException refused(String why) {

@@ -102,7 +102,7 @@ final class Leader {
       Leadership begun = new Leadership(epoch, nextOffset, hash);
       current = begun;
       handOver.leading(epoch);
-      tasks.start("metadata-commits", () -> watch(begun));
+      tasks.startDedicated("metadata-commits", () -> watch(begun));
     } finally {
       lock.unlock();
     }

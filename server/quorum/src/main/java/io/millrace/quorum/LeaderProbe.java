@@ -58,7 +58,7 @@ final class LeaderProbe {
   /// Reports that a connection from another voter was closed. Called by any thread.
   void onDisconnected() {
     if (reports.getAndIncrement() == 0) {
-      host.tasks().start("leader-probe", this::run);
+      host.tasks().startDedicated("leader-probe", this::run);
     }
   }
 

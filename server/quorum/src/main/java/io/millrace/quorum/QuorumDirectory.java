@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class QuorumDirectory {
   /// The advice to the operator when a node's directory is no longer usable.
   static final String REMEDY =
-      "Remove the node from the voters and add it again: start the other voters, and then this node with an empty data directory and controller.quorum.auto.join.enable=true. Or run millrace cluster remove-voter, start the node with an empty directory and controller.quorum.bootstrap.servers in place of controller.quorum.voters, and run millrace cluster add-voter";
+      "Remove the node from the voters and add it again: start the other voters, and then this node with an empty data directory and controller.quorum.auto.join.enable=true. Or run millrace cluster remove-voter, start the node with an empty directory and controller.quorum.bootstrap.servers in place of controller.quorum.voters, and run millrace cluster add-voter. Keep the old directory: it has the only copy of partitions with one replica";
 
   private static final Logger LOG = LoggerFactory.getLogger(QuorumDirectory.class);
 

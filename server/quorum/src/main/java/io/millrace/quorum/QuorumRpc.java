@@ -92,6 +92,10 @@ final class QuorumRpc implements RaftServerRpc {
     /// Returns when the vote is durable.
     void keepVote() throws IOException;
 
+    /// Returns when this vote is durable. Throws if the node has voted otherwise, or is in a later
+    /// term.
+    void castVote(long term, RaftPeerId candidate) throws IOException;
+
     /// Registers the handler of incoming messages.
     void setRpc(QuorumRpc rpc);
   }
@@ -138,6 +142,9 @@ final class QuorumRpc implements RaftServerRpc {
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     checkCandidacy(request);
+    if (!request.getPreVote()) {
+      wiring.castVote(request.getCandidateTerm(), server.getId());
+    }
     RequestVoteReplyProto reply =
         RequestVoteReplyProto.parseFrom(
             call(RpcMessage.REQUEST_VOTE, request.getServerRequest(), request));
@@ -369,7 +376,11 @@ final class QuorumRpc implements RaftServerRpc {
                   .witnesses()
                   .checkElection(
                       Peers.nodeId(candidate), TermIndex.valueOf(request.getCandidateLastEntry()));
-              yield server.requestVote(request);
+              RequestVoteReplyProto reply = server.requestVote(request);
+              if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
+                wiring.castVote(request.getCandidateTerm(), candidate);
+              }
+              yield reply;
             }
             case RpcMessage.APPEND_ENTRIES -> {
               AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(content);

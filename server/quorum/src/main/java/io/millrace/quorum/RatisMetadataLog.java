@@ -195,6 +195,11 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     @Override
+    public void castVote(long term, RaftPeerId candidate) throws IOException {
+      cast(term, candidate);
+    }
+
+    @Override
     public int term() {
       try {
         return Math.toIntExact(division().getInfo().getCurrentTerm());
@@ -274,7 +279,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public void resign(int epoch) {
-      host.tasks().start("metadata-resign", () -> resignFrom(epoch));
+      host.tasks().startDedicated("metadata-resign", () -> resignFrom(epoch));
     }
   }
 
@@ -333,14 +338,17 @@ public final class RatisMetadataLog implements MetadataLog {
       halt();
       throw e instanceof IOException failure
           ? failure
-          : new IOException("the metadata quorum in " + settings.directory() + " cannot start", e);
+          : new IOException(
+              "the metadata quorum in " + settings.directory() + " cannot start: " + e.getMessage(),
+              e);
     }
     quorum =
         new RatisQuorum(host.clock(), settings, addresses, started, machine, newLeader, followers);
     isOpen = true;
     addresses.compare(division().getRaftConf());
-    noteTask = host.tasks().start("metadata-progress", () -> notes.run(() -> isOpen));
-    witnessTask = host.tasks().start("metadata-witness", () -> witnesses.run(() -> isOpen));
+    noteTask = host.tasks().startDedicated("metadata-progress", () -> notes.run(() -> isOpen));
+    witnessTask =
+        host.tasks().startDedicated("metadata-witness", () -> witnesses.run(() -> isOpen));
     membership.review();
     try {
       newHandOver.pass();
@@ -377,12 +385,28 @@ public final class RatisMetadataLog implements MetadataLog {
     RaftStorageMetadata vote = division.getRaftStorage().getMetadataFile().getMetadata();
     RaftLog log = division.getRaftLog();
     long committed = Math.min(log.getLastCommittedIndex(), log.getFlushIndex());
+    // A candidate's slow write may have put an earlier term into the engine's file.
+    long term = division.getInfo().getCurrentTerm();
+    String votedFor = term == vote.getTerm() ? vote.getVotedFor().toString() : "";
     try {
-      shadow.keep(
-          new VoteShadow.Vote(vote.getTerm(), vote.getVotedFor().toString(), committed), always);
+      shadow.keep(new VoteShadow.Vote(term, votedFor, committed), always);
     } catch (IOException e) {
       Objects.requireNonNull(handOver).fail(e);
       throw e;
+    }
+  }
+
+  private void cast(long term, RaftPeerId candidate) throws IOException {
+    boolean isKept;
+    try {
+      isKept = shadow.tryKeepVote(term, candidate.toString());
+    } catch (IOException e) {
+      Objects.requireNonNull(handOver).fail(e);
+      throw e;
+    }
+    if (!isKept) {
+      throw new IOException(
+          "this node cannot vote for " + candidate + " in term " + term + " any more");
     }
   }
 

@@ -18,6 +18,8 @@ import java.util.UUID;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A second copy of what a voter must never forget: its term, its vote in it, and its commit index.
 /// The engine renames its own file into place without an fsync of the directory, and reads a
@@ -31,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 /// - B: The engine's file is newer: it has a later term, or a vote in the same term where the copy
 ///   has none. The node crashed before it wrote the copy, and so before it sent the vote. It
 ///   starts.
-/// - C: The copy is newer, or the votes in the same term differ. The engine's file was rolled back,
-///   and the node does not start.
+/// - C: The copy is newer, or the votes in the same term differ. A candidate's slow write has
+///   replaced a later one, because the engine does not lock it. Its file is restored from the copy.
 /// - D: One of them is missing or cannot be read. The node does not start. If the engine's file is
-///   empty, it is restored from the copy.
+///   empty, it is restored as in C.
 /// - E: The log ends before the commit index in the copy. The log was rolled back, and the node
 ///   does not start.
 ///
@@ -43,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class VoteShadow {
   static final String NAME = "vote-shadow";
 
+  private static final Logger LOG = LoggerFactory.getLogger(VoteShadow.class);
   private static final int MAGIC = 0x4d525653;
   private static final int VERSION = 1;
 
@@ -93,7 +96,10 @@ final class VoteShadow {
   static VoteShadow open(Host host, Path directory, UUID group, Path engineFile)
       throws IOException {
     Vote copy = read(host.disk(), directory.resolve(NAME), group);
-    restoreIfEmpty(host.disk(), engineFile, copy);
+    // The engine renames its file into place even if the disk was too full for its content.
+    if (host.disk().exists(engineFile) && host.disk().size(engineFile) == 0) {
+      restore(host.disk(), engineFile, copy);
+    }
     Vote engine = readEngineFile(host.disk(), engineFile);
     boolean isBack = engine.term < copy.term;
     boolean isOtherVote =
@@ -101,26 +107,30 @@ final class VoteShadow {
             && !copy.votedFor.isEmpty()
             && !copy.votedFor.equals(engine.votedFor);
     if (isBack || isOtherVote) {
-      throw refused( // C
-          "%s says term %d and vote '%s', but this node had already told others of term %d and vote '%s'"
-              .formatted(engineFile, engine.term, engine.votedFor, copy.term, copy.votedFor));
+      LOG.warn( // C
+          "{} says term {} and vote '{}'. It is set to term {} and vote '{}', which this node may have told others",
+          engineFile,
+          engine.term,
+          engine.votedFor,
+          copy.term,
+          copy.votedFor);
+      restore(host.disk(), engineFile, copy);
     }
     return new VoteShadow(host, directory, group, engineFile, copy);
   }
 
-  /// The engine renames its file into place even if the disk was too full for its content. The copy
-  /// has every term and vote that was sent to other nodes.
-  private static void restoreIfEmpty(Disk disk, Path engineFile, Vote copy) throws IOException {
-    if (disk.exists(engineFile) && disk.size(engineFile) == 0) {
-      Properties vote = new Properties();
-      vote.setProperty("term", Long.toString(copy.term));
-      vote.setProperty("votedFor", copy.votedFor);
-      StringWriter text = new StringWriter();
-      vote.store(text, null);
-      try (Disk.File file = disk.open(engineFile, Disk.OpenMode.EXISTING)) {
-        file.write(StandardCharsets.UTF_8.encode(text.toString()), 0);
-        file.force();
-      }
+  /// The copy has every term and vote that was sent to other nodes. An interruption leaves the file
+  /// empty, and the next start does it again.
+  private static void restore(Disk disk, Path engineFile, Vote copy) throws IOException {
+    Properties vote = new Properties();
+    vote.setProperty("term", Long.toString(copy.term));
+    vote.setProperty("votedFor", copy.votedFor);
+    StringWriter text = new StringWriter();
+    vote.store(text, null);
+    try (Disk.File file = disk.open(engineFile, Disk.OpenMode.EXISTING)) {
+      file.truncate(0);
+      file.write(StandardCharsets.UTF_8.encode(text.toString()), 0);
+      file.force();
     }
   }
 
@@ -196,13 +206,15 @@ final class VoteShadow {
   /// when these change, or if `always`.
   void keep(Vote now, boolean always) throws IOException {
     Vote known = last;
-    if (now.isSameVoteAs(known) && !(always && now.committedIndex > known.committedIndex)) {
+    // The engine's file may lack the vote that the copy has.
+    boolean isKnown = now.term == known.term && (now.votedFor.isEmpty() || now.isSameVoteAs(known));
+    if (isKnown && !(always && now.committedIndex > known.committedIndex)) {
       return;
     }
     Save save = new Save(now, always);
     // The engine may interrupt its threads at any time, which would close the file in the middle of
     // the write.
-    tasks.start("vote-shadow", () -> run(save));
+    tasks.startDedicated("vote-shadow", () -> run(save));
     waiting.lock();
     try {
       while (!save.isDone) {
@@ -214,6 +226,14 @@ final class VoteShadow {
     } finally {
       waiting.unlock();
     }
+  }
+
+  /// Makes a vote durable before it is sent. Returns false if it must not be sent, because the copy
+  /// has a later term or another vote.
+  boolean tryKeepVote(long term, String candidate) throws IOException {
+    Vote vote = new Vote(term, candidate, -1);
+    keep(vote, false);
+    return last.isSameVoteAs(vote);
   }
 
   /// A write, and the tasks that wait for it.
@@ -240,8 +260,10 @@ final class VoteShadow {
               || (save.vote.term == known.term
                   && known.votedFor.isEmpty()
                   && !save.vote.votedFor.isEmpty());
-      if (isNewer || (save.always && save.vote.isSameVoteAs(known))) {
+      if (isNewer) {
         save(save.vote);
+      } else if (save.always && save.vote.term == known.term) {
+        save(new Vote(known.term, known.votedFor, save.vote.committedIndex));
       }
     } catch (IOException | RuntimeException e) {
       failure = e;

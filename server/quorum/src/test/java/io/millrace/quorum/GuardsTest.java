@@ -63,15 +63,29 @@ final class GuardsTest {
     assertThat(Files.readAllLines(meta)).containsAll(before);
   }
 
+  /// A candidate's slow write can replace the engine's file with an earlier term.
   @Test
-  void aVoteThatWentBackInTimeIsRefused() throws Exception {
+  void aVoteThatWentBackInTimeIsWrittenAgainAndNeverChanged() throws Exception {
+    Path meta = QuorumDirectory.engineFile(settings.directory(), settings.groupId());
+    VoteShadow shadow =
+        VoteShadow.open(quorum.host, settings.directory(), settings.groupId(), meta);
+    assertThat(shadow.tryKeepVote(1000, "a")).isTrue();
+
+    shadow = VoteShadow.open(quorum.host, settings.directory(), settings.groupId(), meta);
+
+    assertThat(Files.readAllLines(meta)).contains("term=1000", "votedFor=a");
+    assertThat(shadow.tryKeepVote(1000, "b")).isFalse();
+    assertThat(shadow.tryKeepVote(999, "b")).isFalse();
+    assertThat(shadow.tryKeepVote(1000, "a")).isTrue();
+  }
+
+  @Test
+  void aVoteThatIsMissingOrDamagedIsRefused() throws Exception {
     Path meta = QuorumDirectory.engineFile(settings.directory(), settings.groupId());
     String before = Files.readString(meta);
     Path shadow = settings.directory().resolve(VoteShadow.NAME);
     byte[] copy = Files.readAllBytes(shadow);
 
-    Files.writeString(meta, "term=0\nvotedFor=\n");
-    assertNotOpened("already told others");
     Files.delete(meta);
     assertNotOpened("missing");
     Files.writeString(meta, before);

@@ -42,7 +42,8 @@ public final class BrokerDisks {
   private final Clock clock;
   private final DiskUseReports use;
 
-  /// A single node with one directory keeps its metadata there, so both are rolled back together.
+  /// A single node with one directory keeps its metadata there, so the directory cannot be the
+  /// older one. Its stamp only shows metadata that were restored alone, and is not recorded.
   private final boolean usesStamps;
 
   private volatile boolean isRegistered;
@@ -77,7 +78,7 @@ public final class BrokerDisks {
   /// The stamp for a directory that is written to; negative until the controller has checked the
   /// old stamps.
   public long nextStamp() {
-    return usesStamps && isRegistered ? metadata.committed().offset() : DirectoryStatus.NO_STAMP;
+    return isRegistered ? metadata.committed().offset() : DirectoryStatus.NO_STAMP;
   }
 
   /// The stamp that the metadata has for a directory; negative before this broker is registered.
@@ -120,7 +121,7 @@ public final class BrokerDisks {
   void noteRegistered(long brokerEpoch, String wentBack) {
     for (LogDirectory directory : directories.online()) {
       if (wentBack.contains(directory.directoryId().toString())) {
-        directories.noteRolledBack(directory.directoryId());
+        directories.noteRolledBack(directory);
         LOG.error(
             "Log directory {} is older than the cluster last saw it: it comes from a backup or a"
                 + " snapshot, or its disk has lost writes. Its replicas copy what they lack before"
@@ -130,8 +131,8 @@ public final class BrokerDisks {
             directory.path());
       }
     }
-    if (usesStamps) {
-      boolean beginsAnew = isTrusted || isUnstamped;
+    boolean beginsAnew = isTrusted || isUnstamped;
+    if (usesStamps || beginsAnew) {
       directories.stamp(
           old -> beginsAnew ? brokerEpoch : Math.max(old, brokerEpoch),
           old -> beginsAnew ? DirectoryStatus.NO_STAMP : old);
@@ -188,7 +189,10 @@ public final class BrokerDisks {
     List<DirectoryStatus> report = new ArrayList<>();
     for (LogDirectory directory : directories.online()) {
       long own = isUnstamped ? DirectoryStatus.NO_STAMP : directory.stamp();
-      long stamp = usesStamps ? own : DirectoryStatus.TRUSTED;
+      long stamp =
+          usesStamps || (!isRegistered && own > metadata.committed().offset())
+              ? own
+              : DirectoryStatus.TRUSTED;
       report.add(
           new DirectoryStatus(
               directory.directoryId(),

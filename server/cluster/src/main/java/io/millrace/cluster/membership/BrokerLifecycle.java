@@ -117,7 +117,7 @@ public final class BrokerLifecycle implements ImageListener {
 
   /// Starts registering. [#awaitServing] returns once the broker may serve.
   public void start() {
-    task = host.tasks().start("broker lifecycle", this::run);
+    task = host.tasks().startDedicated("broker lifecycle", this::run);
   }
 
   /// Distinguishes this process from its predecessor in the metadata.

@@ -1,6 +1,5 @@
 package io.millrace.cluster.membership;
 
-import io.millrace.host.Entropy;
 import io.millrace.host.Host;
 import io.millrace.listeners.access.Operation;
 import io.millrace.listeners.access.ResourceType;
@@ -12,6 +11,7 @@ import io.millrace.metadata.controller.access.AddAdministrator;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.security.sasl.Scram;
 import io.millrace.security.sasl.ScramCredential;
+import io.millrace.security.sasl.ScramSalt;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class InitialAdministrator implements LeadershipListener {
     }
     List<UserScramCredentialRecord> passwords = new ArrayList<>();
     for (Scram scram : Scram.values()) {
-      passwords.add(record(scram, salt(host.entropy())));
+      passwords.add(record(scram, ScramSalt.random(host.entropy()::nextLong)));
     }
     try {
       if (controller.submit(
@@ -66,13 +66,6 @@ public final class InitialAdministrator implements LeadershipListener {
       // The next leader does it.
       LOG.info("The first user was not created: {}", e.getMessage());
     }
-  }
-
-  private static byte[] salt(Entropy entropy) {
-    return ByteBuffer.allocate(2 * Long.BYTES)
-        .putLong(entropy.nextLong())
-        .putLong(entropy.nextLong())
-        .array();
   }
 
   private UserScramCredentialRecord record(Scram scram, byte[] salt) {

@@ -26,7 +26,7 @@ public final class NodeResources {
     this.producers = new ProducerBudget(budgets.producerBytes());
     this.segments = new SegmentBudget(budgets.segmentBytes());
 
-    this.writeBuffers = new WriteBuffers(budgets.writeBufferBytes());
+    this.writeBuffers = new WriteBuffers(budgets.directMemory().writeBufferBytes());
   }
 
   public OpenFiles openFiles() {

@@ -131,7 +131,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for a controller");
     }
-    task = tasks.start("metadata follower", () -> followOn(follower));
+    task = tasks.startDedicated("metadata follower", () -> followOn(follower));
   }
 
   /// Fetches everything that a node has. Returns whether that succeeded and the node knows a

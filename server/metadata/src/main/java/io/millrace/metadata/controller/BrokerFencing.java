@@ -52,7 +52,7 @@ final class BrokerFencing {
 
   /// Fences an announced broker asynchronously. Calls `otherwise` if that fails.
   void fence(int brokerId, long brokerEpoch, Runnable otherwise) {
-    tasks.start(
+    tasks.startDedicated(
         "fencing of broker " + brokerId,
         () -> {
           try {
@@ -72,7 +72,7 @@ final class BrokerFencing {
   /// fenced brokers, because its predecessor may not have finished.
   void finish(int brokerId, long brokerEpoch) {
     note(brokerId, Long.MAX_VALUE);
-    tasks.start("fencing of broker " + brokerId, () -> replace(brokerId, brokerEpoch));
+    tasks.startDedicated("fencing of broker " + brokerId, () -> replace(brokerId, brokerEpoch));
   }
 
   private void replace(int brokerId, long brokerEpoch) throws InterruptedException {

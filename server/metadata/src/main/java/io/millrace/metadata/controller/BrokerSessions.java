@@ -134,7 +134,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
         }
       }
       term = begun;
-      begun.watcher = host.tasks().start("broker sessions", () -> watch(begun));
+      begun.watcher = host.tasks().startDedicated("broker sessions", () -> watch(begun));
     } finally {
       lock.unlock();
     }
@@ -420,7 +420,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
             .ifPresent(
                 broker ->
                     host.tasks()
-                        .start(
+                        .startDedicated(
                             "probe of broker " + session.brokerId,
                             () -> probe(watched, session, broker)));
       }

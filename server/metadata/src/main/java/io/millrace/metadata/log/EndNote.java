@@ -37,6 +37,11 @@ final class EndNote implements Closeable {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     try (Disk.File stored = disk.openReadOnly(path)) {
       stored.read(bytes, 0);
+    } catch (ShortageException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new IOException(
+          e.getMessage() + ". Check the disk. If only this file is damaged, delete it", e);
     }
     long reached = bytes.getLong(0);
     if (reached > endOffset && bytes.flip().equals(encode(reached))) {

@@ -4,6 +4,7 @@ import io.millrace.host.Clock;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
+import io.millrace.host.LostWrites;
 import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.TopicPartition;
@@ -128,6 +129,8 @@ public final class LocalMetadataLog implements MetadataLog {
         snapshots.add(name);
       }
     }
+    // The last process may have ended before it made a new name durable.
+    disk.forceDirectory(directory);
     if (logs.isEmpty() && snapshots.isEmpty()) {
       // The directory is new too. Without this, a crash could lose it with everything in it.
       disk.forceDirectory(logDirectory);
@@ -213,6 +216,7 @@ public final class LocalMetadataLog implements MetadataLog {
     }
     if (isLast) {
       endNote.check(Math.max(next, snapshotEnd)); // C
+      var _ = LostWrites.rewrite(disk, path, 0, end);
       Disk.File opened = disk.open(path, Disk.OpenMode.EXISTING);
       if (end < bytes.limit()) {
         opened.truncate(end); // B

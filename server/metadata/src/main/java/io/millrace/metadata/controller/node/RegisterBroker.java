@@ -120,11 +120,11 @@ public record RegisterBroker(
     if (refusal.isPresent()) {
       return Decision.unchanged(new Registration(refusal.get(), -1));
     }
-    if (isSame && broker.equals(before.get())) {
-      return Decision.unchanged(new Registration(Outcome.DONE, broker.epoch()));
-    }
     BrokerStorage recorded = image.nodes().storageOf(brokerId);
-    Set<Uuid> wentBack = isSame ? Set.of() : proof.rolledBack(recorded);
+    Set<Uuid> wentBack = proof.rolledBack(recorded);
+    if (isSame && broker.equals(before.get())) {
+      return Decision.unchanged(new Registration(Outcome.DONE, broker.epoch(), wentBack));
+    }
     List<MetadataRecord> records = new ArrayList<>();
     records.add(
         broker.toRecord(

@@ -96,7 +96,9 @@ public record StorageProof(
     return found;
   }
 
-  /// The storage to record: online directories as they are now, offline ones as last recorded.
+  /// The storage to record: online directories as they are now, offline ones as last recorded. A
+  /// directory that was rolled back keeps its recorded stamp, so that a broker which has missed the
+  /// response is told again.
   BrokerStorage toRecord(BrokerStorage recorded, Predicate<Uuid> holdsReplicas) {
     if (storage.directories().isEmpty()) {
       return storage;
@@ -109,10 +111,12 @@ public record StorageProof(
         storage.directories().stream()
             .map(
                 each ->
-                    each.stamp() == DirectoryStatus.TRUSTED
-                        ? new DirectoryStatus(
-                            each.id(), DirectoryStatus.NO_STAMP, each.impairment())
-                        : each)
+                    new DirectoryStatus(
+                        each.id(),
+                        each.stamp() == DirectoryStatus.TRUSTED
+                            ? DirectoryStatus.NO_STAMP
+                            : Math.max(each.stamp(), recorded.stamp(each.id())),
+                        each.impairment()))
             .toList();
     return new BrokerStorage(storage.maxPartitions(), offline, storage.declared()).with(online);
   }
