@@ -4,6 +4,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.flush.Wakeups;
+import io.millrace.storage.segment.SliceCopies;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// leaves the queue when a fetch finds nothing new in it for the client. After returning records it
 /// moves to the end of the queue, so that it cannot starve others.
 ///
+/// In a *stream*, a follower's requests and the responses are independent of each other. One task
+/// waits for responses all the time, and another applies the requests.
+///
 /// A read may wait for a disk, so no lock is held during one. Instead, one task at a time has the
 /// session's turn, and owns its partitions. An update or close that arrives meanwhile is queued,
 /// and that task applies it when it ends its turn. Only another fetch of the same session waits for
@@ -37,10 +43,15 @@ public final class FetchSession {
   /// The heap used by one partition of a session, including its watchers but not its topic name.
   private static final int PARTITION_BYTES = 320;
 
+  /// A stream sends a new high watermark by itself after this time. After half of it, the high
+  /// watermark goes with the records of any partition.
+  private static final Duration COMMIT_DELAY = Duration.ofMillis(50);
+
   private final int id;
   private final boolean byTopicId;
   private final FetchReader reader;
   private final Clock clock;
+  private final SliceCopies copies;
   private final Function<PartitionKey, Optional<HostedPartition>> partitions;
   private final Function<PartitionKey, ErrorCode> whyMissing;
 
@@ -51,6 +62,14 @@ public final class FetchSession {
   // Used by the task that has the turn.
   private final LinkedHashMap<PartitionKey, PartitionFetch> fetches = new LinkedHashMap<>();
   private final ArrayDeque<PartitionFetch> ready = new ArrayDeque<>();
+  private final Wakeups wakeups = new Wakeups();
+  private int appliedEpoch;
+
+  /// The `appliedEpoch` of the last result.
+  private volatile int resultEpoch;
+
+  /// Until then, the commit of records that a stream has sent is likely to come.
+  private volatile Deadline commitsExpected = Deadline.NEVER;
 
   @GuardedBy("lock")
   private boolean isTurnTaken;
@@ -62,6 +81,20 @@ public final class FetchSession {
   /// The partitions that have changed since the session last checked its queue.
   @GuardedBy("lock")
   private final ArrayDeque<PartitionFetch> arrived = new ArrayDeque<>();
+
+  /// The partitions of a stream that have nothing new but their high watermark, and when they are
+  /// sent at the latest.
+  @GuardedBy("lock")
+  private final ArrayDeque<PartitionFetch> committed = new ArrayDeque<>();
+
+  @GuardedBy("lock")
+  private Deadline commitsDue = Deadline.NEVER;
+
+  /// Until when a fetch waits at the moment; null if none does.
+  @GuardedBy("lock")
+  private @Nullable Deadline waitingUntil;
+
+  private final Runnable signal = this::signal;
 
   /// Counts change notifications, so that a waiting fetch knows whether to poll again.
   @GuardedBy("lock")
@@ -84,12 +117,14 @@ public final class FetchSession {
       boolean byTopicId,
       FetchReader reader,
       Clock clock,
+      SliceCopies copies,
       Function<PartitionKey, Optional<HostedPartition>> partitions,
       Function<PartitionKey, ErrorCode> whyMissing) {
     this.id = id;
     this.byTopicId = byTopicId;
     this.reader = reader;
     this.clock = clock;
+    this.copies = copies;
     this.partitions = partitions;
     this.whyMissing = whyMissing;
   }
@@ -138,7 +173,30 @@ public final class FetchSession {
 
   /// Adds partitions or changes their positions, then removes those in `forgotten`.
   public void update(Map<PartitionKey, FetchPosition> positions, List<PartitionKey> forgotten) {
-    change(() -> apply(positions, forgotten));
+    update(positions, forgotten, 0);
+  }
+
+  /// The same for the request of a stream with this session epoch.
+  public void update(
+      Map<PartitionKey, FetchPosition> positions, List<PartitionKey> forgotten, int epoch) {
+    change(
+        () -> {
+          appliedEpoch = epoch;
+          try {
+            apply(positions, forgotten);
+          } finally {
+            wakeups.run();
+          }
+        });
+  }
+
+  /// The epoch of the last request that had been applied when the last result was read.
+  public int resultEpoch() {
+    return resultEpoch;
+  }
+
+  public boolean isClosed() {
+    return closed;
   }
 
   private void apply(Map<PartitionKey, FetchPosition> positions, List<PartitionKey> forgotten) {
@@ -147,6 +205,12 @@ public final class FetchSession {
     }
     for (Map.Entry<PartitionKey, FetchPosition> entry : positions.entrySet()) {
       PartitionFetch fetch = fetches.get(entry.getKey());
+      if (reader.isStream() && entry.getValue().windowBytes() > 0) {
+        if (fetch != null && fetch.onReport(entry.getValue(), wakeups)) {
+          markReady(fetch, wakeups);
+        }
+        continue;
+      }
       if (fetch == null) {
         fetch = new PartitionFetch(this, entry.getKey(), entry.getValue());
         fetches.put(entry.getKey(), fetch);
@@ -155,6 +219,9 @@ public final class FetchSession {
         fetch.moveTo(entry.getValue());
       }
       enqueue(fetch);
+      if (reader.isStream()) {
+        markReady(fetch, wakeups);
+      }
     }
     for (PartitionKey key : forgotten) {
       PartitionFetch fetch = fetches.remove(key);
@@ -262,9 +329,14 @@ public final class FetchSession {
   private void awaitNews(long seen, Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
-      while (seen == changeCount && !clock.isPast(deadline)) {
-        clock.await(lock, news, deadline);
+      while (seen == changeCount && !clock.isPast(deadline.earlier(commitsDue))) {
+        // A short wait saves the commit a wake-up, which would only shorten a long one.
+        Deadline until = deadline.earlier(commitsDue);
+        until = clock.isPast(commitsExpected) ? until : until.earlier(commitsExpected);
+        waitingUntil = until;
+        clock.await(lock, news, until);
       }
+      waitingUntil = null;
     } finally {
       lock.unlock();
     }
@@ -294,7 +366,35 @@ public final class FetchSession {
     }
   }
 
-  void markReady(PartitionFetch fetch) {
+  private void signal() {
+    lock.lock();
+    try {
+      news.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void markCommitted(PartitionFetch fetch, Wakeups later) {
+    lock.lock();
+    try {
+      if (fetch.hasCommit) {
+        return;
+      }
+      fetch.hasCommit = true;
+      committed.add(fetch);
+      if (commitsDue.isNever()) {
+        commitsDue = clock.deadlineIn(COMMIT_DELAY);
+        if (waitingUntil != null && !waitingUntil.earlier(commitsDue).equals(waitingUntil)) {
+          later.add(signal);
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void markReady(PartitionFetch fetch, Wakeups later) {
     lock.lock();
     try {
       if (!fetch.hasArrived) {
@@ -302,7 +402,9 @@ public final class FetchSession {
         arrived.add(fetch);
       }
       changeCount++;
-      news.signalAll();
+      if (lock.hasWaiters(news)) {
+        later.add(signal);
+      }
     } finally {
       lock.unlock();
     }
@@ -311,6 +413,15 @@ public final class FetchSession {
   private void takeNews() {
     lock.lock();
     try {
+      if (!commitsDue.isNever()
+          && commitsDue.remainingNanos(clock.nanos())
+              <= (arrived.isEmpty() ? 0 : COMMIT_DELAY.toNanos() / 2)) {
+        commitsDue = Deadline.NEVER;
+        for (PartitionFetch fetch = committed.poll(); fetch != null; fetch = committed.poll()) {
+          fetch.hasCommit = false;
+          enqueue(fetch);
+        }
+      }
       for (PartitionFetch fetch = arrived.poll(); fetch != null; fetch = arrived.poll()) {
         fetch.hasArrived = false;
         enqueue(fetch);
@@ -322,6 +433,10 @@ public final class FetchSession {
 
   @Nullable HostedPartition find(PartitionKey key) {
     return partitions.apply(key).orElse(null);
+  }
+
+  SliceCopies copies() {
+    return copies;
   }
 
   boolean isPast(Deadline deadline) {
@@ -346,7 +461,8 @@ public final class FetchSession {
     boolean urgent = false;
     Deadline earliest = Deadline.NEVER;
     for (PartitionFetch fetch = ready.poll(); fetch != null; fetch = ready.poll()) {
-      if (fetch.isRemoved()) {
+      if (fetch.isIgnored()) {
+        fetch.isReady = false;
         continue;
       }
       FetchedPartition result = fetch.read(limits, limits.maxBytes() - bytes, bytes == 0);
@@ -358,9 +474,21 @@ public final class FetchSession {
     }
     release = earliest;
     if (bytes < limits.minBytes() && !urgent && !evenIfTooLittle) {
-      ready.addAll(looked);
-      results.forEach(FetchedPartition::release);
+      for (int i = 0; i < looked.size(); i++) {
+        PartitionFetch fetch = looked.get(i);
+        FetchedPartition result = results.get(i);
+        // A stream would otherwise read its idle partitions again for each record of another.
+        fetch.isReady = !reader.isStream() || fetch.hasChanges(result) || fetch.staysReady(result);
+        if (fetch.isReady) {
+          ready.add(fetch);
+        }
+        result.release();
+      }
       return Optional.empty();
+    }
+    resultEpoch = appliedEpoch;
+    if (reader.isStream() && bytes > 0) {
+      commitsExpected = clock.deadlineIn(COMMIT_DELAY);
     }
     return Optional.of(settle(looked, results, limits.onlyChanged()));
   }

@@ -3,6 +3,7 @@ package io.millrace.replication;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Host;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.segment.SliceCopies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -22,11 +24,19 @@ public final class FetchSessions {
   /// How long a session has to be idle before a new one may evict it.
   static final Duration MIN_IDLE = Duration.ofMinutes(2);
 
-  /// Sessions take at most the heap size divided by this.
+  /// Sessions take at most the heap size divided by this. So do waiting fetches without a session,
+  /// and records from the object store in responses.
   private static final int HEAP_SHARE = 16;
+
+  /// A fetch is small if this many fit.
+  private static final int SMALL_FETCHES = 1000;
+
+  /// Streams have further slots, so that consumers cannot slow replication down.
+  private static final int STREAM_SLOTS = 256;
 
   private final long maxBytes;
   private final Host host;
+  private final SliceCopies copies;
   private final int maxSessions;
   private final BiFunction<PartitionKey, FetchReader, Optional<HostedPartition>> partitions;
   private final Function<PartitionKey, ErrorCode> whyMissing;
@@ -38,6 +48,9 @@ public final class FetchSessions {
 
   @GuardedBy("lock")
   private long heapBytes;
+
+  /// The heap of the temporary sessions that wait.
+  private final AtomicLong waitingBytes = new AtomicLong();
 
   /// `partitions` finds a partition that is led or followed here. `whyMissing` gives the error for
   /// a partition that is not.
@@ -57,6 +70,7 @@ public final class FetchSessions {
       Function<PartitionKey, ErrorCode> whyMissing) {
     this.maxBytes = maxBytes;
     this.host = host;
+    this.copies = new SliceCopies(host.clock(), maxBytes);
     this.maxSessions = maxSessions;
     this.partitions = partitions::find;
     this.whyMissing = whyMissing;
@@ -64,12 +78,32 @@ public final class FetchSessions {
 
   /// A session for a single request. The caller closes it.
   public FetchSession temporary(boolean byTopicId, FetchReader reader) {
-    return newSession(FetchSession.NO_SESSION, byTopicId, reader);
+    return newSession(FetchSession.NO_SESSION, byTopicId, reader.withStream(false));
+  }
+
+  /// Counts a temporary session until the result is run. Empty if there is no room for it to wait.
+  public Optional<Runnable> tryHold(FetchSession temporary) {
+    long bytes = temporary.heapBytes();
+    AtomicLong held = new AtomicLong(bytes);
+    Runnable release = () -> waitingBytes.addAndGet(-held.getAndSet(0));
+    long total = waitingBytes.addAndGet(bytes);
+    // Large fetches leave half to small ones.
+    if (total > bytes && total > (bytes > maxBytes / SMALL_FETCHES ? maxBytes / 2 : maxBytes)) {
+      release.run();
+      return Optional.empty();
+    }
+    return Optional.of(release);
   }
 
   private FetchSession newSession(int id, boolean byTopicId, FetchReader reader) {
     return new FetchSession(
-        id, byTopicId, reader, host.clock(), key -> partitions.apply(key, reader), whyMissing);
+        id,
+        byTopicId,
+        reader,
+        host.clock(),
+        copies,
+        key -> partitions.apply(key, reader),
+        whyMissing);
   }
 
   /// Creates a session that later fetches can continue, or a temporary one if the cache is full.
@@ -83,7 +117,8 @@ public final class FetchSessions {
     long now = host.clock().nanos();
     lock.lock();
     try {
-      if ((slots.size() >= maxSessions && !evictIdle(now)) || !evictToFit(bytes, reader, now)) {
+      long maxSlots = (long) maxSessions + (reader.isStream() ? STREAM_SLOTS : 0);
+      if ((slots.size() >= maxSlots && !evictIdle(now)) || !evictToFit(bytes, reader, now)) {
         return temporary(byTopicId, reader);
       }
       int id = newId();

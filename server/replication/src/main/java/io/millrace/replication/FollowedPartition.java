@@ -9,9 +9,8 @@ import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
-import io.millrace.storage.checkpoint.Checkpoints;
-import io.millrace.storage.file.Durability;
 import io.millrace.storage.log.DeferredFlushes;
+import io.millrace.storage.log.LogListener;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
 import io.millrace.storage.log.RemoteLog;
@@ -59,16 +58,19 @@ public final class FollowedPartition implements HostedPartition {
   /// log.
   private volatile long leaderHighWatermark = Long.MAX_VALUE;
 
-  /// Whether the leader has deleted records since [#takeNewStart].
-  private volatile boolean hasNewStart;
+  /// The log start offset before the leader deleted records, until a checkpoint has the new one.
+  private volatile long durableStart = Long.MAX_VALUE;
 
   private volatile int uncleanEpoch;
   private volatile boolean closed;
   private volatile boolean wasInSync;
 
-  // Used by the fetcher only.
+  // Used under the lock of the fetcher.
   private int catchUpBytes = 32 << 10;
   private long lastLag = Long.MAX_VALUE;
+
+  /// Used by the receiving task only.
+  private long lowestLag = Long.MAX_VALUE;
 
   @GuardedBy("lock")
   private final LeaderGaps gaps;
@@ -84,15 +86,17 @@ public final class FollowedPartition implements HostedPartition {
 
   /// The position of this replica, as a fetch states it.
   ///
-  /// @param fetchOffset the log end offset
+  /// @param fetchOffset the end of the records that are stored as the durability requires
   /// @param lastFetchedEpoch the leader epoch of the record before it, -1 if there is none
   record Position(
       long fetchOffset, int currentLeaderEpoch, int lastFetchedEpoch, long logStartOffset) {}
 
   /// The outcome of handling a leader's response.
   enum Progress {
-    /// The next fetch can follow at once.
+    /// The records are appended, and the next ones can follow at once.
     CONTINUE,
+    /// The log ends elsewhere now. The leader has to read from there.
+    MOVED,
     /// The leader cannot serve the fetch yet, or not from this position. The next fetch follows
     /// after a backoff.
     RETRY,
@@ -110,7 +114,7 @@ public final class FollowedPartition implements HostedPartition {
 
     this.uncleanEpoch = registration.uncleanEpoch();
     replica.noteFollowing();
-    replica.onFlush(null);
+    log.setListener(LogListener.NONE);
   }
 
   @Override
@@ -146,7 +150,7 @@ public final class FollowedPartition implements HostedPartition {
     } finally {
       lock.unlock();
     }
-    replica.onFlush(null);
+    log.setListener(LogListener.NONE);
     watchers.notifyWatchers();
   }
 
@@ -166,10 +170,7 @@ public final class FollowedPartition implements HostedPartition {
   /// Whether the log end offset may be reported to the leader. With `fsync` the log must be flushed
   /// up to there. Also true if the log can no longer be written.
   boolean mayReportEnd() {
-    return log.config().flushing().durability() != Durability.FSYNC
-        || log.flushedOffset() >= log.logEndOffset()
-        || closed
-        || log.isOffline();
+    return log.storedOffset() >= log.logEndOffset() || closed || log.isOffline();
   }
 
   /// The leader's high watermark in its last response; `Long.MAX_VALUE` before the first.
@@ -203,6 +204,14 @@ public final class FollowedPartition implements HostedPartition {
     return catchUpBytes;
   }
 
+  /// Returns how many of the offsets that were just copied have lowered the lag below its lowest.
+  long noteGain(long copied) {
+    long lag = Math.max(0, leaderHighWatermark - log.logEndOffset());
+    long gain = Math.clamp(lowestLag - lag, 0, copied);
+    lowestLag = Math.min(lowestLag, lag);
+    return gain;
+  }
+
   /// Whether the replica has stopped fetching for good, because its role has ended or its log
   /// directory has failed.
   boolean hasStopped() {
@@ -213,14 +222,15 @@ public final class FollowedPartition implements HostedPartition {
   /// of another leader, which this leader must not count as replicated. Nor must it count records
   /// that a failed directory never flushed.
   Optional<Position> position() {
-    lock.lock();
-    try {
-      Position position =
-          new Position(log.logEndOffset(), leaderEpoch, lastFetchedEpoch(), log.logStartOffset());
-      return hasStopped() ? Optional.empty() : Optional.of(position);
-    } finally {
-      lock.unlock();
-    }
+    long start = log.logStartOffset();
+    Position position =
+        new Position(
+            Math.min(log.storedOffset(), log.logEndOffset()),
+            leaderEpoch,
+            lastFetchedEpoch(),
+            Math.min(start, durableStart));
+    // Checked last, so that no lock is needed.
+    return hasStopped() ? Optional.empty() : Optional.of(position);
   }
 
   /// A log whose records are all in the store cannot diverge. After a crash, it may still know an
@@ -263,7 +273,7 @@ public final class FollowedPartition implements HostedPartition {
     }
     if (isRaised) {
       replica.noteRaised();
-      watchers.notifyWatchers();
+      watchers.notifyOfCommit(flushes.wakeups());
     }
     return progress;
   }
@@ -305,8 +315,8 @@ public final class FollowedPartition implements HostedPartition {
       awaited = null;
     }
     if (!keepsOlderRecords && answer.logStartOffset() > log.logStartOffset()) {
+      durableStart = Math.min(durableStart, log.logStartOffset());
       log.followLogStartOffset(Math.min(answer.logStartOffset(), log.logEndOffset()));
-      hasNewStart = true;
     }
     replica.raise(Math.min(answer.highWatermark(), log.logEndOffset()));
     return isAdmitted ? Progress.CONTINUE : Progress.RETRY;
@@ -323,7 +333,7 @@ public final class FollowedPartition implements HostedPartition {
         log.logEndOffset() - 1,
         kept.map(file -> ", and kept as they were in " + file).orElse(""));
     replica.truncateTo(offset);
-    return Progress.CONTINUE;
+    return Progress.MOVED;
   }
 
   /// Whether this log has uncommitted records that the leader cannot compare with its own, because
@@ -375,7 +385,7 @@ public final class FollowedPartition implements HostedPartition {
         "The log of {} starts at offset {}: the store has the earlier records",
         name(),
         remote.endOffset());
-    return Optional.of(Progress.CONTINUE);
+    return Optional.of(Progress.MOVED);
   }
 
   private boolean isAdmitted(@Nullable RecordData records) {
@@ -420,14 +430,14 @@ public final class FollowedPartition implements HostedPartition {
         buffer.bytes(), leaderEpoch, AppendOrigin.REPLICATION, VerificationGuard.NONE, flushes);
   }
 
-  /// Returns the checkpoints to write before a changed log start offset is reported to the leader.
-  /// After that report, the leader may promise that the deleted records cannot reappear.
-  Optional<Checkpoints> takeNewStart() {
-    if (!hasNewStart) {
-      return Optional.empty();
-    }
-    hasNewStart = false;
-    return Optional.of(log.checkpoints());
+  /// Whether the log start offset has to be checkpointed before it is reported to the leader. After
+  /// that report, the leader may promise that the deleted records cannot reappear.
+  boolean hasNewStart() {
+    return durableStart != Long.MAX_VALUE;
+  }
+
+  void noteCheckpointed() {
+    durableStart = Long.MAX_VALUE;
   }
 
   /// Truncates the log where it diverges: the records of the leader up to `epoch` end at
@@ -474,7 +484,7 @@ public final class FollowedPartition implements HostedPartition {
           leader);
     }
     replica.truncateTo(target);
-    return Progress.CONTINUE;
+    return Progress.MOVED;
   }
 
   @GuardedBy("lock")
@@ -505,7 +515,7 @@ public final class FollowedPartition implements HostedPartition {
         && lastFetchedEpoch() < 0) {
       // A mirror has truncated its leader, and this log has no epoch that would show where.
       replica.resetTo(0);
-      return Progress.CONTINUE;
+      return Progress.MOVED;
     }
     if (leaderStart <= log.logEndOffset()) {
       // The leader did not report its log start offset, or the fetch offset is not below it.
@@ -519,6 +529,6 @@ public final class FollowedPartition implements HostedPartition {
         log.logEndOffset(),
         leader);
     replica.resetTo(leaderStart);
-    return Progress.CONTINUE;
+    return Progress.MOVED;
   }
 }

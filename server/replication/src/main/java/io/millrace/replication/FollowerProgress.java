@@ -41,8 +41,15 @@ final class FollowerProgress {
   }
 
   /// Records a fetch from `fetchOffset`, at a time when the leader's log ends at `leaderEnd`.
+  ///
+  /// @param sentOffset up to where a stream has sent records; otherwise the fetch offset
   void fetched(
-      long fetchOffset, long logStartOffset, long fromBrokerEpoch, long leaderEnd, long nowNanos) {
+      long fetchOffset,
+      long sentOffset,
+      long logStartOffset,
+      long fromBrokerEpoch,
+      long leaderEnd,
+      long nowNanos) {
     if (fetchOffset >= leaderEnd) {
       caughtUp(nowNanos);
     } else if (fetchOffset >= leaderEndWhenFetched) {
@@ -51,8 +58,11 @@ final class FollowerProgress {
     endOffset = fetchOffset;
     startOffset = logStartOffset;
     brokerEpoch = fromBrokerEpoch;
-    leaderEndWhenFetched = leaderEnd;
-    fetchedNanos = nowNanos;
+    // A stream reports several times while the records up to that end are still on their way.
+    if (fetchOffset >= leaderEndWhenFetched || sentOffset < leaderEndWhenFetched) {
+      leaderEndWhenFetched = leaderEnd;
+      fetchedNanos = nowNanos;
+    }
   }
 
   /// Notes whether the follower has all records now. This is needed because its incremental fetches

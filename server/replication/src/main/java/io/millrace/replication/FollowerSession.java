@@ -1,129 +1,431 @@
 package io.millrace.replication;
 
-import io.millrace.protocol.Uuid;
+import io.millrace.host.Backoff;
+import io.millrace.host.Deadline;
+import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.ToIntFunction;
+import java.util.SequencedSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// The follower's side of a fetch session (KIP-227). It remembers what the leader knows, so that a
-/// request lists only changed partitions. Used by one task.
+/// The follower's side of a fetch session (KIP-227), without IO. It decides what the next request
+/// says, and which parts of a response count. Only partitions that have changed are looked at.
+///
+/// An entry of a request is one of two kinds. Both name only records that are stored as the
+/// durability requires.
+///
+/// - A *seek* makes the leader read from the end of this log, once. It is Kafka's fetch.
+/// - A *report* tells how far the records are stored, and lets the leader send further ones as they
+///   come. It needs a stream, and a replica that has caught up.
+///
+/// A leader of an earlier version grants no stream. Each request then has one response, and the
+/// next request waits for the flush of its records.
+///
+/// Guarded by the lock of the [LeaderFetcher].
 final class FollowerSession {
+  /// The backoff of a partition after its first failure. Each further failure doubles it.
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(20);
+
+  /// The same while only one of the two brokers knows a new leader epoch. Producers wait meanwhile.
+  private static final Duration FIRST_EPOCH_BACKOFF = Duration.ofMillis(2);
+
+  /// How long a request without a stream waits for flushes. It then leaves out their partitions, so
+  /// that those on other disks continue.
+  private static final Duration MAX_FLUSH_WAIT = Duration.ofSeconds(1);
+
+  /// The leader ends a stream whose follower is silent for long.
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
+
+  /// How long queued slots wait for a response. A leader with a throttle of its own may send none.
+  private static final Duration MAX_QUEUE_WAIT = Duration.ofSeconds(1);
+
+  /// The window of a partition, in responses of the maximum size.
+  private static final long WINDOW_RESPONSES = 4;
+
   private final FetcherOptions options;
-  private final Map<PartitionKey, Told> told = new LinkedHashMap<>();
+  private final FollowerThrottles throttles;
+  private final Map<PartitionKey, FollowerSlot> slots = new LinkedHashMap<>();
+  private final ArrayDeque<FollowerSlot> due = new ArrayDeque<>();
+  private final FollowerRequest next = new FollowerRequest();
+
+  /// The slots that wait for a backoff or a throttle, and when the first of them is due.
+  private final Set<FollowerSlot> waiting = new LinkedHashSet<>();
+
+  private Deadline waitingUntil = Deadline.NEVER;
+  private final Set<FollowerSlot> throttled = new HashSet<>();
+
+  /// A throttle counts bytes when they arrive. These slots wait for a response to the throttled
+  /// seeks before them, or else a thousand partitions would each get a megabyte at once.
+  private final SequencedSet<FollowerSlot> queued = new LinkedHashSet<>();
+
+  /// The bytes of the throttled seeks since the last such response.
+  private long throttledBytes;
+
+  private long turns;
+
+  /// Without a stream: the slots that had records in the last response, and how long to wait.
+  private final List<FollowerSlot> flushing = new ArrayList<>();
+
+  private Deadline flushingUntil = Deadline.NEVER;
+  private Deadline keepAlive = Deadline.NEVER;
+  private int countAtLeader;
   private int id = FetchSession.NO_SESSION;
   private int epoch;
+  private long brokerEpoch;
+  private boolean isStream;
 
-  private record Told(FollowedPartition.Position position, int maxBytes) {}
+  /// A part of a response that counts.
+  ///
+  /// @param isContiguous whether its records, if any, begin at the end of the log
+  record Delivery(FollowerSlot slot, FetchResponse.PartitionData data, boolean isContiguous) {
+    boolean hasRecords() {
+      return data.records() != null && data.records().sizeInBytes() > 0;
+    }
+  }
 
-  FollowerSession(FetcherOptions options) {
+  FollowerSession(FetcherOptions options, FollowerThrottles throttles) {
     this.options = options;
+    this.throttles = throttles;
   }
 
-  static PartitionKey key(FollowedPartition partition) {
-    return PartitionKey.byId(partition.topicId(), partition.name().partition());
+  boolean isStream() {
+    return isStream;
   }
 
-  /// Makes the next fetch name all partitions and ask for a new session.
+  boolean isEmpty() {
+    return slots.isEmpty();
+  }
+
+  /// Whether a stream has to begin again: the broker has registered again, or epochs run out.
+  boolean isOutdated() {
+    return isStream
+        && (brokerEpoch != options.brokerEpoch().getAsLong() || epoch > Integer.MAX_VALUE / 2);
+  }
+
+  void add(FollowerSlot slot) {
+    FollowerSlot before = slots.put(slot.key, slot);
+    if (before != null) {
+      end(before);
+    }
+    markDue(slot);
+  }
+
+  /// Does nothing if the partition is not there, or if another object has replaced it.
+  void remove(FollowedPartition partition) {
+    FollowerSlot slot = slots.get(FollowerSlot.key(partition));
+    if (slot != null && slot.partition == partition) {
+      slots.remove(slot.key);
+      end(slot);
+    }
+  }
+
+  private void end(FollowerSlot slot) {
+    slot.hasEnded = true;
+    waiting.remove(slot);
+    throttled.remove(slot);
+    queued.remove(slot);
+    forget(slot);
+  }
+
+  private void forget(FollowerSlot slot) {
+    slot.seekEpoch = FollowerSlot.NEEDS_SEEK;
+    if (slot.isAtLeader) {
+      slot.isAtLeader = false;
+      countAtLeader--;
+      next.forget(slot.key);
+    }
+  }
+
+  /// Has the next request look at a partition.
+  void markDue(FollowerSlot slot) {
+    if (!slot.isDue) {
+      slot.isDue = true;
+      due.add(slot);
+    }
+  }
+
+  /// Makes the next request name all partitions and ask for a new session.
   void reset() {
     epoch = 0;
-    told.clear();
+    isStream = false;
+    throttledBytes = 0;
+    for (FollowerSlot slot : slots.values()) {
+      forget(slot);
+      markDue(slot);
+    }
+    next.clear();
   }
 
-  /// Returns a fetch of these partitions, without those that are not followed any more.
-  FetchRequest request(
-      List<FollowedPartition> partitions,
-      ToIntFunction<FollowedPartition> maxBytes,
-      int maxWaitMs) {
-    if (epoch == 0) {
-      told.clear();
+  /// When [#poll] may have a request although no partition has changed.
+  Deadline nextDue() {
+    if (isStream) {
+      return waitingUntil.earlier(keepAlive);
     }
-    Map<Uuid, List<FetchRequest.FetchPartition>> changed = new LinkedHashMap<>();
-    Map<PartitionKey, Told> gone = new LinkedHashMap<>(told);
-    for (FollowedPartition partition : partitions) {
-      Optional<FollowedPartition.Position> position = partition.position();
-      if (position.isEmpty()) {
+    return flushing.isEmpty() ? waitingUntil : flushingUntil;
+  }
+
+  /// Whether [#poll] has work now.
+  boolean hasChanges() {
+    return !due.isEmpty() || !next.isEmpty() || (!queued.isEmpty() && throttledBytes == 0);
+  }
+
+  /// Returns the next request; null if there is none to send now.
+  @Nullable FetchRequest poll(long now) {
+    flushing.removeIf(slot -> slot.hasEnded || slot.partition.mayReportEnd());
+    if (!flushing.isEmpty() && !flushingUntil.hasPassed(now)) {
+      return null;
+    }
+    flushing.clear();
+    collect(now);
+    if (isStream ? next.isEmpty() && !keepAlive.hasPassed(now) : countAtLeader == 0) {
+      return null;
+    }
+    if (epoch == 0) {
+      brokerEpoch = options.brokerEpoch().getAsLong();
+    }
+    keepAlive = Deadline.after(now, KEEP_ALIVE);
+    FetchRequest request =
+        next
+            .drain()
+            .replicaState(
+                FetchRequest.ReplicaState.builder()
+                    .replicaId(options.brokerId())
+                    .replicaEpoch(isStream ? brokerEpoch : options.brokerEpoch().getAsLong())
+                    .build())
+            .stream(isStream || epoch == 0 ? 1 : -1)
+            .maxWaitMs(maxWaitMs(now))
+            .minBytes(options.minBytes())
+            .maxBytes(options.maxBytes())
+            .sessionId(id)
+            .sessionEpoch(epoch)
+            .build();
+    epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+    return request;
+  }
+
+  /// Without a stream, the leader has to respond when a partition that is left out is due. The
+  /// first request of a session has news in any case, and its wait is that of the whole stream.
+  private int maxWaitMs(long now) {
+    long nanos = options.maxWait().toNanos();
+    return (int)
+        Math.ceilDiv(
+            epoch == 0 ? nanos : Math.min(nanos, waitingUntil.remainingNanos(now)), 1_000_000);
+  }
+
+  private void collect(long now) {
+    if (waitingUntil.hasPassed(now)) {
+      waiting.stream().sorted(Comparator.comparingLong(slot -> slot.turn)).forEach(this::markDue);
+      waiting.clear();
+      waitingUntil = Deadline.NEVER;
+      throttledBytes = 0;
+    }
+    for (FollowerSlot slot = due.poll(); slot != null; slot = due.poll()) {
+      slot.isDue = false;
+      if (slot.hasEnded || !review(slot, now)) {
         continue;
       }
-      PartitionKey key = key(partition);
-      gone.remove(key);
-      Told now = new Told(position.get(), maxBytes.applyAsInt(partition));
-      if (!now.equals(told.put(key, now))) {
-        changed
-            .computeIfAbsent(key.topicId(), _ -> new ArrayList<>())
-            .add(entry(partition, now.position, now.maxBytes));
+      if (throttled.contains(slot)) {
+        queued.add(slot);
+        pause(slot);
+      } else {
+        seek(slot, options.partitionMaxBytes(), now);
       }
     }
-    told.keySet().removeAll(gone.keySet());
-    List<FetchRequest.FetchTopic> topics = new ArrayList<>();
-    changed.forEach(
-        (topicId, entries) ->
-            topics.add(
-                FetchRequest.FetchTopic.builder().topicId(topicId).partitions(entries).build()));
-    return FetchRequest.builder()
-        .replicaState(
-            FetchRequest.ReplicaState.builder()
-                .replicaId(options.brokerId())
-                .replicaEpoch(options.brokerEpoch().getAsLong())
-                .build())
-        .maxWaitMs(maxWaitMs)
-        .minBytes(options.minBytes())
-        .maxBytes(options.maxBytes())
-        .sessionId(id)
-        .sessionEpoch(epoch)
-        .topics(topics)
-        .forgottenTopicsData(forgotten(gone))
-        .build();
-  }
-
-  private static FetchRequest.FetchPartition entry(
-      FollowedPartition partition, FollowedPartition.Position position, int maxBytes) {
-    return FetchRequest.FetchPartition.builder()
-        .partition(partition.name().partition())
-        .currentLeaderEpoch(position.currentLeaderEpoch())
-        .fetchOffset(position.fetchOffset())
-        .lastFetchedEpoch(position.lastFetchedEpoch())
-        .logStartOffset(position.logStartOffset())
-        .partitionMaxBytes(maxBytes)
-        .highWatermark(partition.highWatermark())
-        .build();
-  }
-
-  private static List<FetchRequest.ForgottenTopic> forgotten(Map<PartitionKey, Told> gone) {
-    Map<Uuid, List<Integer>> byTopic = new LinkedHashMap<>();
-    for (PartitionKey key : gone.keySet()) {
-      byTopic.computeIfAbsent(key.topicId(), _ -> new ArrayList<>()).add(key.partition());
+    // Only now it is known how many partitions share the throttle.
+    if (!queued.isEmpty()) {
+      seekThrottled(now);
     }
-    List<FetchRequest.ForgottenTopic> forgotten = new ArrayList<>();
-    byTopic.forEach(
-        (topicId, partitions) ->
-            forgotten.add(
-                FetchRequest.ForgottenTopic.builder()
-                    .topicId(topicId)
-                    .partitions(partitions)
-                    .build()));
-    return forgotten;
   }
 
-  /// Handles a response and returns its error. After an error the next fetch begins a new session.
-  ErrorCode take(FetchResponse response) {
-    ErrorCode error = ErrorCode.forCode(response.errorCode());
-    if (error != ErrorCode.NONE) {
-      id = FetchSession.NO_SESSION;
-      reset();
-      return error;
+  private void seekThrottled(long now) {
+    boolean areAllThrottled = areAllThrottled();
+    while (!queued.isEmpty() && throttledBytes < Math.max(1, options.maxBytes())) {
+      FollowerSlot slot = queued.removeFirst();
+      if (review(slot, now)) {
+        int maxBytes = areAllThrottled ? options.partitionMaxBytes() : maxBytes(slot);
+        throttledBytes += maxBytes;
+        slot.turn = ++turns;
+        seek(slot, maxBytes, now);
+      }
     }
+    if (!queued.isEmpty()) {
+      waitingUntil = waitingUntil.earlier(Deadline.after(now, MAX_QUEUE_WAIT));
+    }
+  }
+
+  /// Reports the progress of a partition, or makes it wait. Returns true if it is ready for a seek.
+  private boolean review(FollowerSlot slot, long now) {
+    FollowedPartition.Position position = slot.partition.position().orElse(null);
+    if (position == null) {
+      end(slot);
+      return false;
+    }
+    if (slot.seekEpoch != FollowerSlot.NEEDS_SEEK && position.equals(slot.told)) {
+      return false;
+    }
+    if (slot.seekEpoch != FollowerSlot.NEEDS_SEEK && isStream) {
+      slot.told = position;
+      long window = slot.partition.isBehind() ? 1 : WINDOW_RESPONSES * options.partitionMaxBytes();
+      next.add(slot, position, options.partitionMaxBytes(), Math.max(1, window));
+      return false;
+    }
+    ReplicationThrottle throttle = throttles.of(slot.partition);
+    var _ = throttle == null ? throttled.remove(slot) : throttled.add(slot);
+    Deadline heldUntil =
+        throttle == null || !slot.notBefore.hasPassed(now) ? slot.notBefore : throttle.heldUntil();
+    if (!heldUntil.hasPassed(now)) {
+      waiting.add(slot);
+      waitingUntil = waitingUntil.earlier(heldUntil);
+    } else if (slot.partition.mayReportEnd()) {
+      return true;
+    }
+    pause(slot);
+    return false;
+  }
+
+  private void pause(FollowerSlot slot) {
+    if (!isStream) {
+      forget(slot); // The leader would send the same records again.
+    }
+  }
+
+  private boolean areAllThrottled() {
+    return !throttled.isEmpty()
+        && throttled.size() + waiting.stream().filter(slot -> !throttled.contains(slot)).count()
+            >= slots.size();
+  }
+
+  /// Spreads the bytes of throttled partitions over many responses. In one large response they
+  /// would delay the partitions that producers wait for.
+  private int maxBytes(FollowerSlot slot) {
+    ReplicationThrottle throttle = throttles.of(slot.partition);
+    if (throttle == null) {
+      return options.partitionMaxBytes();
+    }
+    long share = throttle.allowance(slot.roundTripNanos) / Math.max(1, throttled.size());
+    return (int) Math.min(slot.partition.nextCatchUpBytes() + share, options.partitionMaxBytes());
+  }
+
+  private void seek(FollowerSlot slot, int maxBytes, long now) {
+    FollowedPartition.Position position = slot.partition.position().orElse(null);
+    if (position == null) {
+      end(slot);
+      return;
+    }
+    countAtLeader += slot.isAtLeader ? 0 : 1;
+    slot.isAtLeader = true;
+    slot.seekEpoch = epoch;
+    slot.seekNanos = now;
+    slot.hasRecords = false;
+    slot.told = position;
+    next.add(slot, position, maxBytes, -1);
+  }
+
+  /// Returns the parts of a response without an error that are to be handed to their partitions.
+  /// The caller passes the outcome of each to [#settle], and then calls [#finish].
+  List<Delivery> accept(FetchResponse response) {
     id = response.sessionId();
+    isStream = response.appliedEpoch() >= 0;
+    List<Delivery> deliveries = new ArrayList<>();
+    for (FetchResponse.FetchableTopicResponse topic : response.responses()) {
+      for (FetchResponse.PartitionData data : topic.partitions()) {
+        FollowerSlot slot = slots.get(PartitionKey.byId(topic.topicId(), data.partitionIndex()));
+        if (slot == null
+            || slot.seekEpoch == FollowerSlot.NEEDS_SEEK
+            || (isStream && response.appliedEpoch() < slot.seekEpoch)) {
+          continue;
+        }
+        boolean isContiguous = isContiguous(slot, data);
+        if (isContiguous || !slot.hasRecords) {
+          deliveries.add(new Delivery(slot, data, isContiguous));
+        } else {
+          // Only the response to a seek proves that the leader has no records in a gap.
+          needSeek(slot);
+        }
+      }
+    }
+    return deliveries;
+  }
+
+  private static boolean isContiguous(FollowerSlot slot, FetchResponse.PartitionData data) {
+    return !(data.records() instanceof RecordData.Buffer(ByteBuffer bytes))
+        || bytes.remaining() < Long.BYTES
+        || bytes.getLong(bytes.position()) == slot.partition.log().logEndOffset();
+  }
+
+  private void needSeek(FollowerSlot slot) {
+    slot.seekEpoch = FollowerSlot.NEEDS_SEEK;
+    markDue(slot);
+  }
+
+  void settle(Delivery delivery, FollowedPartition.Progress progress, long now) {
+    FollowerSlot slot = delivery.slot();
+    if (slot.hasEnded) {
+      return;
+    }
+    if (throttled.contains(slot) && !slot.hasRecords) {
+      throttledBytes = 0;
+    }
+    switch (progress) {
+      case CONTINUE -> {
+        slot.failures = 0;
+        if (delivery.hasRecords()) {
+          noteRecords(slot, delivery.isContiguous(), now);
+        }
+      }
+      case MOVED -> {
+        slot.failures = 0;
+        needSeek(slot);
+      }
+      case RETRY -> {
+        Backoff.Pauses pauses =
+            new Backoff.Pauses(firstBackoff(delivery.data()), options.maxBackoff());
+        slot.notBefore = Deadline.after(now, pauses.after(++slot.failures));
+        needSeek(slot);
+      }
+      case HALTED -> end(slot);
+    }
+  }
+
+  private void noteRecords(FollowerSlot slot, boolean isContiguous, long now) {
+    if (!slot.hasRecords) {
+      slot.hasRecords = true;
+      slot.roundTripNanos = now - slot.seekNanos;
+    }
+    if (!isStream) {
+      flushing.add(slot);
+      flushingUntil = Deadline.after(now, MAX_FLUSH_WAIT);
+    }
+    if (!isStream || !isContiguous || slot.partition.isBehind()) {
+      needSeek(slot);
+    } else if (slot.partition.mayReportEnd()) {
+      markDue(slot); // Otherwise its flush does that.
+    }
+  }
+
+  private static Duration firstBackoff(FetchResponse.PartitionData data) {
+    return switch (ErrorCode.forCode(data.errorCode())) {
+      case FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER -> FIRST_EPOCH_BACKOFF;
+      default -> FIRST_BACKOFF;
+    };
+  }
+
+  /// Ends the handling of a response.
+  void finish() {
     if (id == FetchSession.NO_SESSION) {
       reset();
-    } else {
-      epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
     }
-    return error;
   }
 }

@@ -21,8 +21,9 @@ public record FollowerThrottles(ReplicationThrottle configured, ReplicationThrot
 
   /// Hands a response to its partition, and counts its bytes.
   ///
-  /// The balancing throttle counts only the share that shrinks the lag. Otherwise a partition that
-  /// is written faster than the throttle allows would never finish its move.
+  /// The balancing throttle counts only the share that takes the lag below its lowest so far.
+  /// Otherwise a partition that is written faster than the throttle allows would never finish its
+  /// move.
   FollowedPartition.Progress take(
       FollowedPartition partition, FetchResponse.PartitionData answer, DeferredFlushes flushes) {
     RecordData records = answer.records();
@@ -32,13 +33,11 @@ public record FollowerThrottles(ReplicationThrottle configured, ReplicationThrot
     }
     int bytes = records.sizeInBytes();
     long end = partition.log().logEndOffset();
-    long produced =
-        Math.max(answer.highWatermark(), partition.leaderHighWatermark())
-            - partition.leaderHighWatermark();
     FollowedPartition.Progress progress = partition.take(answer, flushes);
     long copied = partition.log().logEndOffset() - end;
     boolean isShared = throttle.equals(balancing) && copied > 0;
-    throttle.record(isShared ? (int) (bytes * Math.max(0, 1 - (double) produced / copied)) : bytes);
+    throttle.record(
+        isShared ? (int) (bytes * (double) partition.noteGain(copied) / copied) : bytes);
     return progress;
   }
 }

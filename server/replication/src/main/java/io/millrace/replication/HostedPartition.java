@@ -3,6 +3,7 @@ package io.millrace.replication;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
 import io.millrace.storage.segment.AbortedTransaction;
@@ -105,5 +106,15 @@ public sealed interface HostedPartition permits LedPartition, FollowedPartition 
   interface Watcher {
     /// Must return quickly: it runs on the task that flushed or appended.
     void onChange();
+
+    /// Like [#onChange], for records that followers can read.
+    default void onAppend(Wakeups wakeups) {
+      onChange();
+    }
+
+    /// Like [#onChange], for a higher high watermark.
+    default void onCommit(Wakeups wakeups) {
+      onChange();
+    }
   }
 }

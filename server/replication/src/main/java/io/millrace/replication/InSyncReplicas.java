@@ -110,6 +110,21 @@ final class InSyncReplicas {
     return proposed.isEmpty() && registration.isr().size() == registration.replicas().size();
   }
 
+  /// Whether each follower has all records and is in sync, or is out of sync and cannot join before
+  /// it fetches or its broker changes.
+  boolean isSettled(long leaderEnd) {
+    for (FollowerProgress follower : followers.values()) {
+      boolean isSettled =
+          registration.isr().contains(follower.brokerId)
+              ? follower.endOffset() == leaderEnd
+              : follower.endOffset() == FollowerProgress.UNKNOWN || !isAlive(follower.brokerId);
+      if (!isSettled) {
+        return false;
+      }
+    }
+    return proposed.isEmpty();
+  }
+
   private boolean mayBeInSync(int brokerId) {
     return registration.isr().contains(brokerId) || proposed.contains(brokerId);
   }

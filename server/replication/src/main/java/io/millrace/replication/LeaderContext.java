@@ -18,7 +18,18 @@ public record LeaderContext(
     IsrChanges isrChanges,
     Duration maxLag,
     boolean isRackAware,
-    ReplicationThrottle throttle) {
+    ReplicationThrottle throttle,
+    ReplicaReviews reviews) {
+  public LeaderContext(
+      int brokerId,
+      Clock clock,
+      BrokerView brokers,
+      IsrChanges isrChanges,
+      Duration maxLag,
+      boolean isRackAware,
+      ReplicationThrottle throttle) {
+    this(brokerId, clock, brokers, isrChanges, maxLag, isRackAware, throttle, new ReplicaReviews());
+  }
 
   /// The context of a broker that is alone in its cluster.
   static LeaderContext alone(Clock clock) {

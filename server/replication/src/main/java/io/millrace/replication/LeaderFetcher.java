@@ -10,15 +10,14 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.storage.checkpoint.Checkpoints;
+import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.log.DeferredFlushes;
-import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.LogHome;
+import io.millrace.storage.log.LogListener;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,79 +25,63 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Fetches all partitions that this broker follows from one leader, in a single task with one
-/// connection and one fetch session.
+/// Replicates all partitions that this broker follows from one leader, with one connection and one
+/// [FollowerSession].
 ///
-/// A fetch reports this broker's log end offsets to the leader. In durability mode `fsync` the
-/// records below them must be on disk: the next fetch waits until every partition that was written
-/// to is flushed, and their flushes share a round of the flusher. The task runs the round itself if
-/// the flusher is idle. Partitions on a hanging disk are left out, so that those on other disks
-/// continue.
+/// One task receives and appends ([#run]). It does not wait for flushes, so network and disk work
+/// at the same time. If nothing else has arrived and the flusher is idle, it runs the round itself
+/// and reports it, which saves two thread switches. Otherwise a second task reports ([#report]).
 final class LeaderFetcher {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderFetcher.class);
 
   /// The backoff after the first failure. Each further failure doubles it.
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(20);
 
-  /// The same while only one of the two brokers knows a new leader epoch. Producers wait meanwhile.
-  private static final Duration FIRST_EPOCH_BACKOFF = Duration.ofMillis(2);
-
   /// How much longer than the requested wait a leader may take to respond.
   private static final Duration GRACE = Duration.ofSeconds(10);
-
-  /// How long a fetch waits for a flush. A partition that is left out may have to wait for the end
-  /// of a long poll, so this is well above the time of a flush on a busy disk.
-  private static final Duration MAX_FLUSH_WAIT = Duration.ofSeconds(1);
-
-  private static final Duration THROTTLED_FLUSH_CHECK = Duration.ofMillis(5);
 
   private final int leader;
   private final Clock clock;
   private final LeaderConnections connections;
   private final FetcherOptions options;
   private final FollowerThrottles throttles;
-  private final FollowerSession session;
   private final StopSignal stop;
   private final DeferredFlushes flushes = new DeferredFlushes();
+  private final Runnable wake = this::wake;
+
+  /// Never held during IO, nor while the lock of a partition or a log is taken.
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
+
+  /// Signalled for the receiving task while there is no stream, and for the reporting one in a
+  /// stream.
+  private final Condition requestDue = lock.newCondition();
+
+  private final Condition reportDue = lock.newCondition();
 
   @GuardedBy("lock")
-  private final Map<PartitionKey, Slot> slots = new LinkedHashMap<>();
+  private final FollowerSession session;
 
-  /// Opened by the task. Any task may close it.
+  @GuardedBy("lock")
+  private boolean isReporting;
+
+  /// Until when the reporting task sleeps.
+  @GuardedBy("lock")
+  private Deadline reporterDeadline = Deadline.NEVER;
+
+  /// The directory of the first partition, and whether all others have been in it.
+  @GuardedBy("lock")
+  private @Nullable LogHome home;
+
+  private volatile boolean isInOneDirectory = true;
+
+  /// Whether the receiving task is flushing, and is going to report.
+  private volatile boolean isFlushing;
+
+  /// Opened by the receiving task. Any task may close it.
   private volatile @Nullable LeaderConnection connection;
 
-  /// Used by the task only.
+  /// Used by the receiving task only.
   private int failures;
-
-  /// How long the last fetch has taken, with its appends. Used by the task only.
-  private long fetchNanos;
-
-  /// The partitions of a fetch.
-  ///
-  /// @param throttled how many of them are catching up under a throttle
-  /// @param due when the first partition that is left out is due. The leader must respond by then
-  private record Turn(List<FollowedPartition> partitions, int throttled, Deadline due) {}
-
-  /// A partition, and when it may be fetched.
-  private static final class Slot {
-    final FollowedPartition partition;
-    int failures;
-    Deadline notBefore;
-    boolean isHalted;
-
-    /// Whether the fetch in progress includes the partition.
-    boolean isFetched;
-
-    /// When the flush in progress counts as late; never if there is none.
-    Deadline flushDue = Deadline.NEVER;
-
-    Slot(FollowedPartition partition, Deadline notBefore) {
-      this.partition = partition;
-      this.notBefore = notBefore;
-    }
-  }
 
   LeaderFetcher(
       int leader,
@@ -111,32 +94,53 @@ final class LeaderFetcher {
     this.connections = connections;
     this.options = options;
     this.throttles = throttles;
-    this.session = new FollowerSession(options);
+    this.session = new FollowerSession(options, throttles);
     this.stop = new StopSignal(clock);
   }
 
   void add(FollowedPartition partition) {
-    partition.replica().onFlush(this::wake);
+    FollowerSlot slot = new FollowerSlot(partition, clock.deadlineIn(Duration.ZERO));
     lock.lock();
     try {
-      slots.put(
-          FollowerSession.key(partition), new Slot(partition, clock.deadlineIn(Duration.ZERO)));
-      changed.signalAll();
+      home = home == null ? partition.log().home() : home;
+      isInOneDirectory = isInOneDirectory && home.equals(partition.log().home());
+      session.add(slot);
+      partition
+          .log()
+          .setListener(
+              new LogListener() {
+                @Override
+                public void onFlushed(Wakeups wakeups) {
+                  markDue(slot);
+                  wakeups.add(wake);
+                }
+
+                @Override
+                public void onNewStart() {
+                  onFlushed(Wakeups.NOW);
+                }
+              });
     } finally {
       lock.unlock();
     }
+    wake();
   }
 
   /// Removes a partition. Does nothing if it is not there, or if another object has replaced it.
   void remove(FollowedPartition partition) {
     lock.lock();
     try {
-      PartitionKey key = FollowerSession.key(partition);
-      Slot slot = slots.get(key);
-      if (slot != null && slot.partition == partition) {
-        slots.remove(key);
-        changed.signalAll();
-      }
+      session.remove(partition);
+    } finally {
+      lock.unlock();
+    }
+    wake();
+  }
+
+  private void markDue(FollowerSlot slot) {
+    lock.lock();
+    try {
+      session.markDue(slot);
     } finally {
       lock.unlock();
     }
@@ -144,33 +148,39 @@ final class LeaderFetcher {
 
   void stop() {
     stop.give();
-    wake();
+    lock.lock();
+    try {
+      requestDue.signal();
+      reportDue.signal();
+    } finally {
+      lock.unlock();
+    }
     // An interrupt would close the file of a log in the middle of an append.
-    disconnect();
+    close(connection);
   }
 
   private void wake() {
+    if (isFlushing) {
+      return;
+    }
     lock.lock();
     try {
-      changed.signalAll();
+      (session.isStream() ? reportDue : requestDue).signal();
     } finally {
       lock.unlock();
     }
   }
 
-  /// The body of the task.
+  /// The body of the receiving task.
   void run() throws InterruptedException {
     try {
-      for (Turn next = next(); next != null; next = next()) {
+      for (FetchRequest request = awaitRequest(); request != null; request = awaitRequest()) {
         try {
-          long start = clock.nanos();
-          fetch(next);
-          fetchNanos = clock.nanos() - start;
-          failures = 0;
+          fetch(request);
         } catch (IOException e) {
+          logFailure(e);
           disconnect();
-          report(e);
-          stop.await(backoff(FIRST_BACKOFF, failures++));
+          stop.await(new Backoff.Pauses(FIRST_BACKOFF, options.maxBackoff()).after(++failures));
         }
       }
     } finally {
@@ -178,11 +188,15 @@ final class LeaderFetcher {
     }
   }
 
-  private void report(IOException e) {
-    if (stop.isGiven()) {
-      return;
+  private void logFailure(IOException e) {
+    boolean isNeeded;
+    lock.lock();
+    try {
+      isNeeded = !stop.isGiven() && !session.isEmpty();
+    } finally {
+      lock.unlock();
     }
-    if (failures == 0) {
+    if (isNeeded && failures == 0) {
       LOG.warn("Cannot fetch from broker {}: {}", leader, e.toString());
     } else {
       LOG.debug(
@@ -190,50 +204,16 @@ final class LeaderFetcher {
     }
   }
 
-  /// Waits for partitions that can be fetched. Returns null when the task has to end.
-  private @Nullable Turn next() throws InterruptedException {
+  /// Waits for a request that has a response. Returns null when the task has to end.
+  private @Nullable FetchRequest awaitRequest() throws InterruptedException {
     lock.lock();
     try {
       while (!stop.isGiven()) {
-        List<FollowedPartition> ready = new ArrayList<>(slots.size());
-        Deadline wait = Deadline.NEVER;
-        List<Slot> flushing = new ArrayList<>();
-
-        long now = clock.nanos();
-        int throttled = 0;
-        for (Slot slot : slots.values()) {
-          slot.isFetched = false;
-          if (slot.isHalted || slot.partition.hasStopped()) {
-            continue;
-          }
-          ReplicationThrottle throttle = throttles.of(slot.partition);
-          Deadline heldUntil = throttle == null ? slot.notBefore : throttle.heldUntil();
-          if (!slot.notBefore.hasPassed(now)) {
-            wait = wait.earlier(slot.notBefore);
-          } else if (!heldUntil.hasPassed(now)) {
-            wait = wait.earlier(heldUntil);
-          } else if (slot.partition.mayReportEnd()) {
-            slot.flushDue = Deadline.NEVER;
-            slot.isFetched = true;
-            throttled += throttle == null ? 0 : 1;
-            ready.add(slot.partition);
-          } else if (throttle != null) {
-            // Producers do not wait for this partition, so the others do not wait for its flush.
-            wait = wait.earlier(Deadline.after(now, THROTTLED_FLUSH_CHECK));
-          } else {
-            slot.flushDue = slot.flushDue.earlier(Deadline.after(now, MAX_FLUSH_WAIT));
-            flushing.add(slot);
-          }
+        FetchRequest request = session.poll(clock.nanos());
+        if (request != null) {
+          return request;
         }
-        Deadline flushesDue = awaitedUntil(flushing, now);
-        if (!ready.isEmpty() && flushesDue.isNever()) {
-          return new Turn(ready, throttled, wait);
-        }
-        if (!flushing.isEmpty()) {
-          // The failure of a log directory does not signal `changed`, so the wait has a limit.
-          wait = wait.earlier(flushesDue).earlier(Deadline.after(now, GRACE));
-        }
-        clock.await(lock, changed, wait);
+        clock.await(lock, requestDue, session.nextDue());
       }
       return null;
     } finally {
@@ -241,107 +221,191 @@ final class LeaderFetcher {
     }
   }
 
-  /// Returns when the first flush that a fetch waits for becomes late; never if it waits for none.
-  /// A fetch does not wait for flushes in a log directory that already has a late one.
-  private static Deadline awaitedUntil(List<Slot> flushing, long now) {
-    List<PartitionLog> late = new ArrayList<>(); // one log of each such directory
-    for (Slot slot : flushing) {
-      if (slot.flushDue.hasPassed(now) && !isBeside(slot, late)) {
-        late.add(slot.partition.log());
-      }
-    }
-    Deadline first = Deadline.NEVER;
-    for (Slot slot : flushing) {
-      if (!isBeside(slot, late)) {
-        first = first.earlier(slot.flushDue);
-      }
-    }
-    return first;
-  }
-
-  private static boolean isBeside(Slot slot, List<PartitionLog> logs) {
-    return !logs.isEmpty() && logs.stream().anyMatch(slot.partition.log()::sharesDirectoryWith);
-  }
-
-  /// Spreads the bytes of throttled partitions over all fetches. In one large response they would
-  /// delay the partitions that producers wait for.
-  private int maxBytes(FollowedPartition partition, Turn turn) {
-    ReplicationThrottle throttle = throttles.of(partition);
-    if (throttle == null || turn.throttled == turn.partitions.size()) {
-      return options.partitionMaxBytes();
-    }
-    long share = throttle.allowance(fetchNanos) / Math.max(1, turn.throttled);
-    return (int) Math.min(partition.nextCatchUpBytes() + share, options.partitionMaxBytes());
-  }
-
-  private void fetch(Turn turn) throws IOException, InterruptedException {
-    List<FollowedPartition> partitions = turn.partitions;
+  /// Sends a request, and handles its response, or the whole stream that it begins.
+  private void fetch(FetchRequest request) throws IOException, InterruptedException {
     LeaderConnection open = connection;
     if (open == null) {
       open = connections.connect(leader);
       connection = open;
-      session.reset();
     }
-    long waitNanos = Math.min(turn.due.remainingNanos(clock.nanos()), options.maxWait().toNanos());
-    FetchRequest request =
-        session.request(
-            partitions, each -> maxBytes(each, turn), (int) Math.ceilDiv(waitNanos, 1_000_000));
-    FetchResponse response = open.fetch(request, clock.deadlineIn(options.maxWait().plus(GRACE)));
-    ErrorCode error = session.take(response);
-    if (error != ErrorCode.NONE) {
-      LOG.debug("Broker {} ends the fetch session: {}", leader, error);
-      stop.await(FIRST_BACKOFF);
+    if (stop.isGiven()) {
       return;
     }
-
-    try {
-      for (FetchResponse.FetchableTopicResponse topic : response.responses()) {
-        for (FetchResponse.PartitionData answer : topic.partitions()) {
-          take(PartitionKey.byId(topic.topicId(), answer.partitionIndex()), answer);
-        }
+    open.send(request, clock.deadlineIn(GRACE));
+    FetchResponse response;
+    do {
+      response = open.receive(clock.deadlineIn(options.maxWait().plus(GRACE)));
+      ErrorCode error = ErrorCode.forCode(response.errorCode());
+      if (error != ErrorCode.NONE) {
+        LOG.debug("Broker {} ends the fetch session: {}", leader, error);
+        disconnect();
+        stop.await(FIRST_BACKOFF);
+        return;
       }
-    } finally {
-      flush(partitions);
-    }
-    checkpointNewStartOffsets(partitions);
+      failures = 0;
+      if (!take(response, open) || open.isExpiring()) {
+        disconnect();
+        return;
+      }
+    } while (response.appliedEpoch() >= 0);
   }
 
-  /// Runs the flush on this task only if all partitions are in one log directory. Otherwise a
-  /// hanging fsync in one directory would stop replication in the others until it returns.
-  private void flush(List<FollowedPartition> partitions) {
-    PartitionLog first = partitions.getFirst().log();
-    if (!flushes.isEmpty()
-        && partitions.stream().allMatch(each -> each.log().sharesDirectoryWith(first))) {
-      flushes.run();
-    } else {
+  /// Appends and flushes the records of a response. Returns false if the session has to end.
+  private boolean take(FetchResponse response, LeaderConnection from)
+      throws IOException, InterruptedException {
+    List<FollowerSession.Delivery> deliveries;
+    lock.lock();
+    try {
+      deliveries = session.accept(response);
+    } finally {
+      lock.unlock();
+    }
+    append(deliveries);
+    checkpointNewStartOffsets(deliveries);
+    // Responses that have arrived together share a flush and a report.
+    if (!from.hasResponse()) {
+      flush(isInOneDirectory && !from.hasInput());
+      sendReport(from);
+    }
+    lock.lock();
+    try {
+      session.finish();
+      return !session.isOutdated();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// @param mayWait false if more is arriving, or if a hanging fsync would stop the replication
+  ///   into other directories
+  private void flush(boolean mayWait) {
+    try {
+      if (mayWait) {
+        isFlushing = true;
+        flushes.run();
+      }
+    } finally {
+      isFlushing = false;
       flushes.handOver();
+    }
+  }
+
+  private void append(List<FollowerSession.Delivery> deliveries) {
+    FollowedPartition.Progress[] outcomes = new FollowedPartition.Progress[deliveries.size()];
+    for (int i = 0; i < outcomes.length; i++) {
+      FollowerSession.Delivery each = deliveries.get(i);
+      outcomes[i] = throttles.take(each.slot().partition, each.data(), flushes);
+    }
+    long now = clock.nanos();
+    lock.lock();
+    try {
+      for (int i = 0; i < outcomes.length; i++) {
+        session.settle(deliveries.get(i), outcomes[i], now);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Sends what a stream has to report now, unless the other task is sending.
+  private void sendReport(LeaderConnection to) throws IOException, InterruptedException {
+    FetchRequest request;
+    lock.lock();
+    try {
+      if (!session.isStream() || isReporting || !to.equals(connection)) {
+        return;
+      }
+      request = session.poll(clock.nanos());
+      isReporting = request != null;
+      wakeReporterIfNeeded();
+    } finally {
+      lock.unlock();
+    }
+    if (request == null) {
+      return;
+    }
+    try {
+      to.send(request, clock.deadlineIn(GRACE));
+    } finally {
+      lock.lock();
+      try {
+        isReporting = false;
+        wakeReporterIfNeeded();
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
+  @GuardedBy("lock")
+  private void wakeReporterIfNeeded() {
+    if (!isReporting
+        && (session.hasChanges()
+            || !reporterDeadline.earlier(session.nextDue()).equals(reporterDeadline))) {
+      reportDue.signal();
+    }
+  }
+
+  /// The body of the reporting task.
+  void report() throws InterruptedException {
+    for (LeaderConnection to = awaitReport(); to != null; to = awaitReport()) {
+      try {
+        sendReport(to);
+      } catch (IOException e) {
+        LOG.debug("Cannot report to broker {}: {}", leader, e.toString());
+        close(to); // The receiving task fails, too, and connects again.
+      }
+    }
+  }
+
+  /// Returns null when the task has to end.
+  private @Nullable LeaderConnection awaitReport() throws InterruptedException {
+    lock.lock();
+    try {
+      while (!stop.isGiven()) {
+        boolean maySend = session.isStream() && !isReporting;
+        reporterDeadline = maySend ? session.nextDue() : Deadline.NEVER;
+        if (maySend && (session.hasChanges() || clock.isPast(reporterDeadline))) {
+          return connection;
+        }
+        clock.await(lock, reportDue, reporterDeadline);
+      }
+      return null;
+    } finally {
+      lock.unlock();
     }
   }
 
   /// Makes new log start offsets from the leader durable, with one checkpoint per directory. They
   /// are rare: they come from DeleteRecords requests and retention.
-  private void checkpointNewStartOffsets(List<FollowedPartition> partitions)
+  private void checkpointNewStartOffsets(List<FollowerSession.Delivery> deliveries)
       throws InterruptedException {
-    Set<Checkpoints> changed = new LinkedHashSet<>();
-    for (FollowedPartition partition : partitions) {
-      partition.takeNewStart().ifPresent(changed::add);
-    }
-    for (Checkpoints checkpoints : changed) {
-      while (!tryCheckpoint(checkpoints)) {
-        stop.await(options.maxBackoff());
+    Set<Checkpoints> written = Set.of();
+    for (FollowerSession.Delivery each : deliveries) {
+      FollowedPartition partition = each.slot().partition;
+      if (partition.hasNewStart()) {
+        flushes.handOver();
+        written = written.isEmpty() ? new HashSet<>() : written;
+        Checkpoints checkpoints = partition.log().checkpoints();
+        while (!written.contains(checkpoints) && !tryCheckpoint(checkpoints)) {
+          if (stop.await(options.maxBackoff())) {
+            return;
+          }
+        }
+        written.add(checkpoints);
+        partition.noteCheckpointed();
+        markDue(each.slot());
       }
     }
   }
 
-  /// Writes the checkpoint. Returns false if the disk has no space for it, unless the fetcher is
-  /// stopping. The new log start offset must not be reported to the leader until it is
-  /// checkpointed.
+  /// Returns false if the disk has no space for the checkpoint.
   private boolean tryCheckpoint(Checkpoints checkpoints) {
     try {
       checkpoints.write();
     } catch (DiskFullException e) {
       LOG.debug("No space for a checkpoint of new log start offsets", e);
-      return stop.isGiven();
+      return false;
     } catch (IOException e) {
       // The directory has failed, and its partitions with it.
       LOG.debug("No checkpoint of new log start offsets", e);
@@ -349,47 +413,20 @@ final class LeaderFetcher {
     return true;
   }
 
-  private void take(PartitionKey key, FetchResponse.PartitionData answer) {
-    Slot slot;
-    lock.lock();
-    try {
-      slot = slots.get(key);
-    } finally {
-      lock.unlock();
-    }
-    // If another object has replaced the partition, the response does not begin at the end of its
-    // log.
-    if (slot == null || !slot.isFetched) {
-      return;
-    }
-    FollowedPartition.Progress progress = throttles.take(slot.partition, answer, flushes);
-    lock.lock();
-    try {
-      switch (progress) {
-        case CONTINUE -> slot.failures = 0;
-        case RETRY ->
-            slot.notBefore = clock.deadlineIn(backoff(firstBackoff(answer), slot.failures++));
-        case HALTED -> slot.isHalted = true;
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private static Duration firstBackoff(FetchResponse.PartitionData answer) {
-    return switch (ErrorCode.forCode(answer.errorCode())) {
-      case FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER -> FIRST_EPOCH_BACKOFF;
-      default -> FIRST_BACKOFF;
-    };
-  }
-
-  private Duration backoff(Duration first, int failuresBefore) {
-    return new Backoff.Pauses(first, options.maxBackoff()).after(failuresBefore + 1);
-  }
-
   private void disconnect() {
+    flushes.handOver();
     LeaderConnection open = connection;
-    connection = null;
+    lock.lock();
+    try {
+      session.reset();
+      connection = null;
+    } finally {
+      lock.unlock();
+    }
+    close(open);
+  }
+
+  private void close(@Nullable LeaderConnection open) {
     if (open != null) {
       try {
         open.close();

@@ -6,8 +6,10 @@ import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.storage.file.Durability;
+import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.log.AppendResult;
 import io.millrace.storage.log.DeferredFlushes;
+import io.millrace.storage.log.LogListener;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.producer.VerificationGuard;
@@ -71,6 +73,9 @@ public final class LedPartition implements HostedPartition {
   private volatile int isrSize;
   private volatile boolean closed;
 
+  /// The log end offset while the partition needs no reviews, else -1. Written under the lock.
+  private volatile long quietEnd = -1;
+
   /// The next leadership of this broker, if [#renew] has ended this one. Set under the lock.
   private volatile @Nullable LedPartition successor;
 
@@ -118,8 +123,20 @@ public final class LedPartition implements HostedPartition {
             ? log.beginMirroring(leaderEpoch)
             : log.beginLeading(leaderEpoch, replica.isTakenOver(registration));
     this.announced = replica.highWatermark();
-    replica.onFlush(this::advance);
+    log.setListener(
+        new LogListener() {
+          @Override
+          public void onFlushed(Wakeups wakeups) {
+            advance(wakeups);
+          }
+
+          @Override
+          public void onNewStart() {
+            followers.notifyWatchers();
+          }
+        });
     advance();
+    context.reviews().add(this);
   }
 
   @Override
@@ -158,6 +175,7 @@ public final class LedPartition implements HostedPartition {
     } finally {
       lock.unlock();
     }
+    endQuiet();
     advance();
   }
 
@@ -275,7 +293,9 @@ public final class LedPartition implements HostedPartition {
       ByteBuffer batches, VerificationGuard guard, @Nullable DeferredFlushes flushes)
       throws IOException {
     try {
-      return appended(log.append(batches, leaderEpoch, AppendOrigin.CLIENT, guard, flushes));
+      return appended(
+          log.append(batches, leaderEpoch, AppendOrigin.CLIENT, guard, flushes),
+          flushes == null ? Wakeups.NOW : flushes.wakeups());
     } catch (InvalidBatchException e) {
       LedPartition next = e.errorCode() == ErrorCode.NOT_LEADER_OR_FOLLOWER ? successor() : null;
       if (next == null) {
@@ -289,12 +309,13 @@ public final class LedPartition implements HostedPartition {
   public AppendResult appendMirrored(ByteBuffer batches, DeferredFlushes flushes)
       throws IOException {
     return appended(
-        log.append(batches, leaderEpoch, AppendOrigin.MIRROR, VerificationGuard.NONE, flushes));
+        log.append(batches, leaderEpoch, AppendOrigin.MIRROR, VerificationGuard.NONE, flushes),
+        flushes.wakeups());
   }
 
   /// Appends batches of a coordinator on this node, which has verified its transactions itself.
   public AppendResult appendRecords(ByteBuffer batches) throws IOException {
-    return appended(log.append(batches, leaderEpoch, AppendOrigin.COORDINATOR));
+    return appended(log.append(batches, leaderEpoch, AppendOrigin.COORDINATOR), Wakeups.NOW);
   }
 
   /// Writes the marker that ends a transaction (see [PartitionLog#appendMarker]). With
@@ -313,14 +334,16 @@ public final class LedPartition implements HostedPartition {
   /// Writes a marker with the time of its decision; -1 if that is unknown.
   public AppendResult appendMarker(EndMarker marker, long decidedMs, short transactionVersion)
       throws IOException {
-    return appended(log.appendMarker(marker, decidedMs, transactionVersion, leaderEpoch));
+    return appended(
+        log.appendMarker(marker, decidedMs, transactionVersion, leaderEpoch), Wakeups.NOW);
   }
 
-  private AppendResult appended(AppendResult result) {
-    followers.notifyWatchers();
+  private AppendResult appended(AppendResult result, Wakeups wakeups) {
+    endQuiet();
+    followers.notifyOfAppend(wakeups);
     // If other replicas are in sync, the high watermark waits for them.
     if (isrSize == 1 && log.config().flushing().durability() == Durability.REPLICATED) {
-      advance();
+      advance(wakeups);
     }
     return result;
   }
@@ -353,8 +376,8 @@ public final class LedPartition implements HostedPartition {
     }
   }
 
-  /// Has `listener` called, under the lock, when everything below `endOffset` is committed. Returns
-  /// false if that is so already. It is also called when the leadership ends.
+  /// Has `listener` called, perhaps under the lock, when everything below `endOffset` is committed.
+  /// Returns false if that is so already. It is also called when the leadership ends.
   public boolean tryNotifyAt(long endOffset, Runnable listener) {
     lock.lock();
     try {
@@ -391,12 +414,16 @@ public final class LedPartition implements HostedPartition {
     }
   }
 
-  /// Records the fetch of a follower whose log matches this one up to `fetchOffset`.
+  /// Records the fetch of a follower whose log matches this one up to its fetch offset.
   ///
   /// Returns `UNKNOWN_LEADER_EPOCH` if no replica is known on that broker, and
   /// `NOT_LEADER_OR_FOLLOWER` if the broker has registered again since it sent the fetch (KIP-903).
   /// Such a fetch does not count.
-  ErrorCode onFollowerFetch(FetchReader reader, long fetchOffset, long logStartOffset) {
+  ///
+  /// @param sentOffset up to where a stream has sent records; otherwise the fetch offset
+  ErrorCode onFollowerFetch(
+      FetchReader reader, FetchPosition position, long sentOffset, Wakeups wakeups) {
+    long logStartOffset = Math.max(0, position.logStartOffset());
     Optional<IsrChanges.Proposal> proposal;
     lock.lock();
     try {
@@ -410,47 +437,82 @@ public final class LedPartition implements HostedPartition {
       if (closed) {
         return ErrorCode.NOT_LEADER_OR_FOLLOWER;
       }
+      endQuiet();
       if (logStartOffset != follower.startOffset()) {
         advanced.signalAll();
       }
       long leaderEnd = log.logEndOffset();
-      follower.fetched(fetchOffset, logStartOffset, reader.brokerEpoch(), leaderEnd, clock.nanos());
+      follower.fetched(
+          position.fetchOffset(),
+          sentOffset,
+          logStartOffset,
+          reader.brokerEpoch(),
+          leaderEnd,
+          clock.nanos());
       proposal = inSync.isComplete() ? Optional.empty() : nextProposal();
     } finally {
       lock.unlock();
     }
     proposal.ifPresent(this::send);
-    advance();
+    advance(wakeups);
     return ErrorCode.NONE;
   }
 
-  /// Checks whether replicas are lagging or have caught up. Called regularly, and when brokers have
-  /// changed.
+  /// Checks whether replicas are lagging or have caught up. Called when brokers have changed.
   public void reviewReplicas() {
-    if (replicaCount == 1) {
-      return;
-    }
     Optional<IsrChanges.Proposal> proposal;
-    boolean isComplete;
     lock.lock();
     try {
       if (closed || !inSync.hasFollowers()) {
         return;
       }
+      endQuiet();
       inSync.noteCaughtUpFollowers(log.logEndOffset());
       proposal = nextProposal();
-      isComplete = inSync.isComplete();
     } finally {
       lock.unlock();
     }
     proposal.ifPresent(this::send);
-    if (!isComplete) {
-      // Retention sends no notification when it deletes records, and a replica cannot join the ISR
-      // until it knows the new log start offset.
-      followers.notifyWatchers();
-    }
     // A replica that the high watermark waited for may be gone.
     advance();
+  }
+
+  /// The regular review. Returns false if the passing of time cannot change its outcome. The
+  /// partition then asks for the next one itself.
+  boolean reviewAgain() {
+    reviewReplicas();
+    lock.lock();
+    try {
+      long end = log.logEndOffset();
+      if (closed || !inSync.isSettled(end)) {
+        return !closed;
+      }
+      quietEnd = end;
+      // An append may have missed that.
+      if (log.logEndOffset() != end && inSync.hasFollowers()) {
+        quietEnd = -1;
+        return true;
+      }
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void endQuiet() {
+    if (quietEnd < 0 || replicaCount == 1) {
+      return;
+    }
+    lock.lock();
+    try {
+      if (quietEnd >= 0) {
+        inSync.noteCaughtUpFollowers(quietEnd);
+        quietEnd = -1;
+        context.reviews().add(this);
+      }
+    } finally {
+      lock.unlock();
+    }
   }
 
   @GuardedBy("lock")
@@ -486,6 +548,11 @@ public final class LedPartition implements HostedPartition {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Whether consumers are sent to followers, and so wait until these know the high watermark.
+  boolean hasReadersAtFollowers() {
+    return context.isRackAware();
   }
 
   /// The broker from which a consumer in `rack` should read `offset`, if it is another one
@@ -611,6 +678,10 @@ public final class LedPartition implements HostedPartition {
   }
 
   private void advance() {
+    advance(Wakeups.NOW);
+  }
+
+  private void advance(Wakeups wakeups) {
     long raisedTo;
     lock.lock();
     try {
@@ -622,12 +693,12 @@ public final class LedPartition implements HostedPartition {
       lock.unlock();
     }
     replica.noteRaised();
-    watchers.notifyWatchers();
+    watchers.notifyOfCommit(wakeups);
     lock.lock();
     try {
       announced = Math.max(announced, raisedTo);
       while (!commitListeners.isEmpty() && isCommitted(commitListeners.element().endOffset)) {
-        commitListeners.remove().listener.run();
+        wakeups.add(commitListeners.remove().listener);
       }
       advanced.signalAll();
     } finally {
@@ -637,8 +708,8 @@ public final class LedPartition implements HostedPartition {
 
   @GuardedBy("lock")
   private long commonEnd() {
+    long own = log.storedOffset();
     long end = log.logEndOffset();
-    long own = log.config().flushing().durability() == Durability.FSYNC ? log.flushedOffset() : end;
     return inSync.commonEnd(own, end);
   }
 }

@@ -3,6 +3,7 @@ package io.millrace.replication;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.log.ConsumerReads;
 import io.millrace.storage.log.MirrorReads;
 import io.millrace.storage.log.OffsetOutOfRangeException;
@@ -22,7 +23,10 @@ import org.slf4j.LoggerFactory;
 
 /// One partition in a [FetchSession]: the client's fetch position, and the offsets last sent to it.
 ///
-/// Used by the task that has the session's turn, except for [#onChange] and `hasArrived`.
+/// In a stream the position advances with each response. An error or a divergence stops the
+/// partition, until the follower names a position again.
+///
+/// Used by the task that has the session's turn, except for the notifications and their flags.
 final class PartitionFetch implements HostedPartition.Watcher, Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionFetch.class);
 
@@ -65,23 +69,70 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
   /// session's lock.
   boolean hasArrived;
 
+  /// The same for a new high watermark that is not urgent.
+  boolean hasCommit;
+
+  /// Null outside of a stream.
+  private @Nullable StreamWindow window;
+
+  /// Whether a stream has sent records since the follower has named its position.
+  private boolean hasAdvanced;
+
+  private boolean isStopped;
+
+  /// Why the last report of a stream did not count.
+  private ErrorCode reportError = ErrorCode.NONE;
+
+  /// Whether a follower may learn of a new high watermark later.
+  private volatile boolean mayDelayCommits;
+
   PartitionFetch(FetchSession session, PartitionKey key, FetchPosition position) {
     this.session = session;
     this.key = key;
     this.position = position;
+    this.window = session.reader().isStream() ? new StreamWindow() : null;
   }
 
   void moveTo(FetchPosition newPosition) {
-    if (newPosition.currentLeaderEpoch() != position.currentLeaderEpoch()) {
-      // In a new leader epoch, the follower has forgotten the offsets sent in the previous one.
+    if (newPosition.currentLeaderEpoch() != position.currentLeaderEpoch() || window != null) {
+      // In a new leader epoch, the follower has forgotten the offsets sent in the previous one. In
+      // a stream, it may have ignored responses.
       forgetSentOffsets();
     }
     position = newPosition;
     isUnreported = true;
+    if (window != null) {
+      window = new StreamWindow();
+      hasAdvanced = false;
+      isStopped = false;
+      reportError = ErrorCode.NONE;
+    }
   }
 
-  boolean isRemoved() {
-    return removed;
+  /// Takes the progress of a stream's follower. Returns whether there may be more to send now.
+  boolean onReport(FetchPosition report, Wakeups wakeups) {
+    if (window == null || isStopped) {
+      return false;
+    }
+    boolean wasOpen = window.isOpen();
+    window.onReport(report.fetchOffset(), report.windowBytes());
+    if (isUnreported) {
+      // The position is not checked yet. Its read will report it.
+      position = position.withLogStartOffset(report.logStartOffset());
+      return true;
+    }
+    reportError =
+        partition instanceof LedPartition led
+                && report.currentLeaderEpoch() == position.currentLeaderEpoch()
+                && report.fetchOffset() <= position.fetchOffset()
+            ? led.onFollowerFetch(session.reader(), report, position.fetchOffset(), wakeups)
+            : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    return reportError != ErrorCode.NONE || (!wasOpen && window.isOpen());
+  }
+
+  /// Whether a poll has nothing to look for.
+  boolean isIgnored() {
+    return removed || isStopped;
   }
 
   void remove() {
@@ -94,6 +145,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     found.watch(this);
     if (session.reader().isReplica() && found instanceof LedPartition led) {
       led.watchAppends(this);
+      mayDelayCommits = window != null && !led.hasReadersAtFollowers();
     }
   }
 
@@ -111,7 +163,21 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
 
   @Override
   public void onChange() {
-    session.markReady(this);
+    session.markReady(this, Wakeups.NOW);
+  }
+
+  @Override
+  public void onAppend(Wakeups wakeups) {
+    session.markReady(this, wakeups);
+  }
+
+  @Override
+  public void onCommit(Wakeups wakeups) {
+    if (mayDelayCommits) {
+      session.markCommitted(this, wakeups);
+    } else {
+      session.markReady(this, wakeups);
+    }
   }
 
   /// Called when a download has ended.
@@ -126,6 +192,13 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     countedBytes = 0;
     throttle = null;
     release = Deadline.NEVER;
+    if (reportError != ErrorCode.NONE) {
+      return FetchedPartition.failed(key, reportError);
+    }
+    if (hasAdvanced && partition != null && partition.isClosed()) {
+      // The next leader must not take the position for the follower's progress.
+      return FetchedPartition.failed(key, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    }
     HostedPartition current = resolve();
     if (current == null) {
       return FetchedPartition.failed(key, session.whyMissing(key));
@@ -254,8 +327,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
 
   private ErrorCode report(LedPartition led) {
     ErrorCode error =
-        led.onFollowerFetch(
-            session.reader(), position.fetchOffset(), Math.max(0, position.logStartOffset()));
+        led.onFollowerFetch(session.reader(), position, position.fetchOffset(), Wakeups.NOW);
     isUnreported = error != ErrorCode.NONE;
     boolean isOld = error == ErrorCode.UNKNOWN_LEADER_EPOCH && position.currentLeaderEpoch() < 0;
     return isOld ? ErrorCode.NOT_LEADER_OR_FOLLOWER : error;
@@ -285,17 +357,26 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     if (result.isUrgent()) {
       // The client must act on this result first, and ignores its offsets.
       forgetSentOffsets();
+      isStopped = window != null;
       return;
     }
     if (throttle != null) {
       throttle.record(result.records().sizeInBytes());
     }
     told = result.offsets();
+    if (window != null && result.records() instanceof LogSlice slice && slice.sizeInBytes() > 0) {
+      window.onSent(slice.endOffset(), slice.sizeInBytes());
+      position = position.advancedTo(slice.endOffset());
+      hasAdvanced = true;
+    }
   }
 
   /// Whether the next fetch must read the partition even if nothing changes: the client has not
   /// confirmed the records of `result`, there was no space for more, or the read failed.
   boolean staysReady(FetchedPartition result) {
+    if (window != null) {
+      return !isStopped && window.isOpen() && position.fetchOffset() < readableEnd;
+    }
     return result.isUrgent()
         || result.records().sizeInBytes() > 0
         || position.fetchOffset() < readableEnd;
@@ -321,7 +402,8 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       end = current.log().logEndOffset();
     }
     readableEnd = Math.max(offsets.highWatermark(), end);
-    if (divergence.isEmpty() && position.fetchOffset() >= end) {
+    if (divergence.isEmpty()
+        && (position.fetchOffset() >= end || (window != null && !window.isOpen()))) {
       if (idle == null || !idle.offsets().equals(offsets)) {
         idle = FetchedPartition.empty(key, offsets, FetchedPartition.NO_REPLICA);
       }
@@ -389,6 +471,11 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       return Read.ready(RecordData.EMPTY);
     }
     long offset = position.fetchOffset();
+    if (offset < current.log().logStartOffset()
+        && !session.copies().hasRoom(atLeastOneBatch, this)) {
+      // With other records, the response is sent at once. Otherwise it waits.
+      return atLeastOneBatch ? new Read.Pending<>(_ -> {}, null) : Read.ready(RecordData.EMPTY);
+    }
     readFrom = offset;
     int most = Math.max(0, maxBytes);
     if (session.reader().isMirror()) {
@@ -416,7 +503,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       slice.close();
       return RecordData.EMPTY;
     }
-    return slice;
+    return session.copies().copy(slice);
   }
 
   /// Where the log of the client diverges from this one, if it does (KIP-595).
@@ -434,7 +521,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
   }
 
   private @Nullable HostedPartition resolve() {
-    if (partition == null || partition.isClosed()) {
+    if (partition == null || (partition.isClosed() && !hasAdvanced)) {
       unwatch();
       HostedPartition found = session.find(key);
       if (found != null) {

@@ -4,7 +4,6 @@ import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /// The replica of a partition that this broker hosts: its log and its high watermark.
 ///
@@ -146,10 +145,5 @@ public final class Replica {
     return hasFollowed
         || (registration.leaderEpoch() > PartitionRegistration.FIRST_LEADER_EPOCH
             && registration.replicas().size() > 1);
-  }
-
-  /// Sets the listener for flushes of the log; null for none.
-  void onFlush(@Nullable Runnable listener) {
-    log.setFlushListener(listener == null ? () -> {} : listener);
   }
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Fetches the partitions that this broker follows. There is one task per leader, started with the
-/// first partition of that leader.
+/// Fetches the partitions that this broker follows. There is one [LeaderFetcher] per leader,
+/// started with the first partition of that leader.
 public final class ReplicaFetchers implements Closeable {
   private final Host host;
   private final LeaderConnections connections;
@@ -25,7 +25,7 @@ public final class ReplicaFetchers implements Closeable {
   @GuardedBy("lock")
   private boolean isClosed;
 
-  private record Running(LeaderFetcher fetcher, Tasks.Task task) {}
+  private record Running(LeaderFetcher fetcher, Tasks.Task receiver, Tasks.Task reporter) {}
 
   public ReplicaFetchers(Host host, LeaderConnections connections, FetcherOptions options) {
     this.host = host;
@@ -71,7 +71,10 @@ public final class ReplicaFetchers implements Closeable {
     LeaderFetcher fetcher =
         new LeaderFetcher(leader, host.clock(), connections, options, throttles);
     // A fetcher writes files, which would block the carrier of a virtual thread.
-    return new Running(fetcher, host.tasks().startDedicated("fetcher-" + leader, fetcher::run));
+    return new Running(
+        fetcher,
+        host.tasks().startDedicated("fetcher-" + leader, fetcher::run),
+        host.tasks().startDedicated("reporter-" + leader, fetcher::report));
   }
 
   /// Ends all fetching.
@@ -87,7 +90,8 @@ public final class ReplicaFetchers implements Closeable {
     }
     all.forEach(running -> running.fetcher().stop());
     for (Running running : all) {
-      running.task().joinOnClose();
+      running.receiver().joinOnClose();
+      running.reporter().joinOnClose();
     }
   }
 }

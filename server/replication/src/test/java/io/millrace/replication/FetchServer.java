@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import io.millrace.host.Clock;
+import io.millrace.host.Tasks;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Answers the fetches of followers as a broker does, with records in memory.
 final class FetchServer {
@@ -25,17 +27,26 @@ final class FetchServer {
     this.clock = clock;
   }
 
-  FetchResponse serve(FetchRequest request, BooleanSupplier abandoned)
-      throws IOException, InterruptedException {
+  /// Takes the responses of a connection.
+  interface Sink {
+    void send(FetchResponse response) throws InterruptedException;
+  }
+
+  /// Applies a request, and returns the task that sends its responses; null if it has none.
+  ///
+  /// @param streams false to act as an earlier version
+  Tasks.@Nullable Body serve(
+      FetchRequest request, boolean streams, BooleanSupplier abandoned, Sink sink) {
     FetchReader reader =
         FetchReader.replica(
-            request.replicaState().replicaId(), request.replicaState().replicaEpoch());
+                request.replicaState().replicaId(), request.replicaState().replicaEpoch())
+            .withStream(streams && request.stream() > 0);
     boolean isIncremental = request.sessionEpoch() > 0;
     FetchSession session;
     if (isIncremental) {
       switch (sessions.resume(request.sessionId(), request.sessionEpoch(), true, reader)) {
         case FetchSessions.Found.Failed(ErrorCode error) -> {
-          return FetchResponse.builder().errorCode(error.code()).build();
+          return () -> sink.send(FetchResponse.builder().errorCode(error.code()).build());
         }
         case FetchSessions.Found.Session(FetchSession found) -> session = found;
       }
@@ -44,11 +55,32 @@ final class FetchServer {
       session = sessions.create(true, reader);
     }
     update(session, request);
+    boolean isStream = session.reader().isStream();
+    if (isStream && isIncremental) {
+      return null;
+    }
     FetchLimits limits =
         new FetchLimits(
-            IsolationLevel.READ_UNCOMMITTED, request.minBytes(), request.maxBytes(), isIncremental);
-    List<FetchedPartition> fetched =
-        session.await(limits, clock.deadlineIn(Duration.ofMillis(request.maxWaitMs())), abandoned);
+            IsolationLevel.READ_UNCOMMITTED,
+            request.minBytes(),
+            request.maxBytes(),
+            isIncremental || isStream);
+    Duration maxWait = Duration.ofMillis(request.maxWaitMs());
+    return () -> {
+      do {
+        List<FetchedPartition> fetched =
+            session.await(limits, clock.deadlineIn(maxWait), abandoned);
+        sink.send(
+            response(session, fetched).appliedEpoch(isStream ? session.resultEpoch() : -1).build());
+      } while (isStream && !session.isClosed() && !abandoned.getAsBoolean());
+      if (isStream) {
+        sessions.close(session.id());
+      }
+    };
+  }
+
+  private static FetchResponse.Builder response(
+      FetchSession session, List<FetchedPartition> fetched) throws IOException {
     List<FetchResponse.FetchableTopicResponse> topics = new ArrayList<>();
     for (FetchedPartition each : fetched) {
       topics.add(
@@ -57,7 +89,7 @@ final class FetchServer {
               .partitions(List.of(partition(each)))
               .build());
     }
-    return FetchResponse.builder().sessionId(session.id()).responses(topics).build();
+    return FetchResponse.builder().sessionId(session.id()).responses(topics);
   }
 
   private static void update(FetchSession session, FetchRequest request) {
@@ -71,14 +103,15 @@ final class FetchServer {
                 each.partitionMaxBytes(),
                 each.currentLeaderEpoch(),
                 each.lastFetchedEpoch(),
-                each.logStartOffset()));
+                each.logStartOffset(),
+                each.windowBytes()));
       }
     }
     List<PartitionKey> forgotten = new ArrayList<>();
     for (FetchRequest.ForgottenTopic topic : request.forgottenTopicsData()) {
       topic.partitions().forEach(index -> forgotten.add(PartitionKey.byId(topic.topicId(), index)));
     }
-    session.update(positions, forgotten);
+    session.update(positions, forgotten, request.sessionEpoch());
   }
 
   private static FetchResponse.PartitionData partition(FetchedPartition fetched)

@@ -6,6 +6,7 @@ import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
+import io.millrace.storage.segment.SliceCopies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -113,6 +115,7 @@ final class FetchSessionsTest {
             false,
             FetchReader.CONSUMER,
             logs.host.clock(),
+            new SliceCopies(logs.host.clock(), 0),
             _ -> {
               told.add(ends(new PartitionFetch(session[0], other, start)::onChange));
               return Optional.empty();
@@ -181,6 +184,7 @@ final class FetchSessionsTest {
               false,
               FetchReader.CONSUMER,
               host.clock(),
+              new SliceCopies(host.clock(), 0),
               _ -> {
                 isReading.release();
                 disk.acquireUninterruptibly();
@@ -205,5 +209,28 @@ final class FetchSessionsTest {
             assertThat(session.size()).isZero();
           });
     }
+  }
+
+  @Test
+  void fetchesWithoutASessionWaitWithinALimitedHeap() {
+    FetchSessions small =
+        new FetchSessions(logs.host, 0, 1_000_000, new Partitions(), _ -> ErrorCode.NONE);
+    IntFunction<Optional<Runnable>> hold =
+        count -> {
+          FetchSession session = small.temporary(false, FetchReader.CONSUMER);
+          for (int i = 0; i < count; i++) {
+            session.update(
+                Map.of(PartitionKey.byName("t", i), new FetchPosition(0, 1, -1, -1)), List.of());
+          }
+          return small.tryHold(session);
+        };
+    Runnable release = hold.apply(1000).orElseThrow();
+
+    assertThat(hold.apply(1000)).isEmpty();
+    assertThat(hold.apply(1)).isPresent();
+    release.run();
+    release.run();
+    assertThat(hold.apply(1000)).isPresent();
+    assertThat(hold.apply(1000)).isEmpty();
   }
 }

@@ -142,8 +142,7 @@ final class FollowedPartitionTest {
           take(before, answer(4).records(records(4, 2, 3)).build());
           before.close();
           FollowedPartition followed = follow(replica, 4, PartitionRegistration.NEVER);
-          assertThat(take(followed, diverging(1, 4)))
-              .isEqualTo(FollowedPartition.Progress.CONTINUE);
+          assertThat(take(followed, diverging(1, 4))).isEqualTo(FollowedPartition.Progress.MOVED);
           assertThat(followed.position()).contains(new FollowedPartition.Position(4, 4, 1, 0));
         });
   }
@@ -176,7 +175,7 @@ final class FollowedPartitionTest {
           assertThat(take(followed, diverging(1, 2))).isEqualTo(FollowedPartition.Progress.HALTED);
           assertThat(followed.log().logEndOffset()).isEqualTo(4);
           FollowedPartition after = follow(replica, 5, 3);
-          assertThat(take(after, diverging(1, 2))).isEqualTo(FollowedPartition.Progress.CONTINUE);
+          assertThat(take(after, diverging(1, 2))).isEqualTo(FollowedPartition.Progress.MOVED);
           assertThat(after.log().logEndOffset()).isEqualTo(2);
           assertThat(after.highWatermark()).isEqualTo(2);
           take(after, answer(4).records(records(2, 4, 2)).build());
@@ -198,7 +197,7 @@ final class FollowedPartitionTest {
           assertThat(take(followed, outOfRange.logStartOffset(-1).build()))
               .isEqualTo(FollowedPartition.Progress.RETRY);
           assertThat(take(followed, outOfRange.logStartOffset(50).build()))
-              .isEqualTo(FollowedPartition.Progress.CONTINUE);
+              .isEqualTo(FollowedPartition.Progress.MOVED);
           assertThat(followed.position()).contains(new FollowedPartition.Position(50, 4, -1, 50));
           assertThat(followed.highWatermark()).isEqualTo(50);
         });
@@ -240,6 +239,8 @@ final class FollowedPartitionTest {
               answer(-1).errorCode(ErrorCode.OFFSET_OUT_OF_RANGE.code()).logStartOffset(7).build());
           assertThat(take(followed, answer(10).logStartOffset(7).records(records(5, 4, 5)).build()))
               .isEqualTo(FollowedPartition.Progress.CONTINUE);
+          assertThat(followed.position()).contains(new FollowedPartition.Position(10, 4, 4, 5));
+          followed.noteCheckpointed();
           assertThat(followed.position()).contains(new FollowedPartition.Position(10, 4, 4, 7));
           assertThat(followed.highWatermark()).isEqualTo(10);
         });

@@ -6,6 +6,7 @@ import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.file.Durability;
+import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.segment.EpochEndOffset;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,7 +58,7 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
   }
 
   private static ErrorCode fetch(LedPartition partition, int broker, long offset) {
-    return partition.onFollowerFetch(FetchReader.replica(broker, 100 + broker), offset, 0);
+    return report(partition, FetchReader.replica(broker, 100 + broker), offset, 0);
   }
 
   @Test
@@ -78,7 +79,7 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
   }
 
   private static void reportStart(LedPartition partition, int broker, long start) {
-    partition.onFollowerFetch(FetchReader.replica(broker, 100 + broker), 10, start);
+    var _ = report(partition, FetchReader.replica(broker, 100 + broker), 10, start);
   }
 
   /// A replica with the deleted records could lead next.
@@ -233,7 +234,7 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
           fenced.clear();
           led.reviewReplicas();
           assertThat(proposals).hasSize(1);
-          assertThat(led.onFollowerFetch(FetchReader.replica(1, 99), 0, 0))
+          assertThat(report(led, FetchReader.replica(1, 99), 0, 0))
               .as("a broker that has registered anew since")
               .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         });
@@ -470,5 +471,10 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
   @Override
   public boolean hasControllerContact() {
     return isInTouch;
+  }
+
+  private static ErrorCode report(LedPartition led, FetchReader reader, long offset, long start) {
+    return led.onFollowerFetch(
+        reader, new FetchPosition(offset, 0, -1, -1, start), offset, Wakeups.NOW);
   }
 }

@@ -3,7 +3,6 @@ package io.millrace.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.host.Clock;
-import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
@@ -19,16 +18,16 @@ import org.junit.jupiter.api.Test;
 final class LeaderFetcherTest {
   @AutoClose private final SimulatedLogs logs = new SimulatedLogs(1);
   private final List<FetchRequest> requests = new ArrayList<>();
+  private int sessionId = FetchSession.NO_SESSION;
 
   /// Does not know the epoch of partition 0 at the first fetch.
-  private final class LateLeader implements LeaderConnection {
+  private final class LateLeader extends EarlierLeader {
     @Override
-    public FetchResponse fetch(FetchRequest request, Deadline deadline)
-        throws InterruptedException {
+    FetchResponse fetch(FetchRequest request) throws InterruptedException {
       requests.add(request);
       if (requests.size() > 1) {
         logs.host.clock().sleep(Duration.ofMillis(request.maxWaitMs()));
-        return FetchResponse.builder().build();
+        return FetchResponse.builder().sessionId(sessionId).build();
       }
       var refused =
           FetchResponse.PartitionData.builder()
@@ -39,11 +38,8 @@ final class LeaderFetcherTest {
               .topicId(SimulatedLogs.TOPIC_ID)
               .partitions(List.of(refused))
               .build();
-      return FetchResponse.builder().responses(List.of(topic)).build();
+      return FetchResponse.builder().sessionId(sessionId).responses(List.of(topic)).build();
     }
-
-    @Override
-    public void close() {}
   }
 
   /// Fetches two partitions that are not in sync. The second one is throttled.
@@ -85,12 +81,14 @@ final class LeaderFetcherTest {
 
   @Test
   void aLongPollEndsWhenAPartitionThatItLeavesOutIsDue() {
+    sessionId = 7;
     fetchForAWhile();
 
     assertThat(requests).extracting(FetchRequest::maxWaitMs).containsExactly(500, 2, 500);
-    assertThat(requests)
-        .extracting(each -> each.topics().getFirst().partitions().size())
-        .containsExactly(2, 1, 2);
+    assertThat(requests.get(1).forgottenTopicsData().getFirst().partitions()).containsExactly(0);
+    assertThat(requests.get(2).topics().getFirst().partitions())
+        .extracting(FetchRequest.FetchPartition::partition)
+        .containsExactly(0);
   }
 
   @Test

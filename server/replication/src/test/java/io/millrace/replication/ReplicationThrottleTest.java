@@ -2,7 +2,6 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.host.Deadline;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
@@ -151,11 +150,38 @@ final class ReplicationThrottleTest {
     logs.run(fetchers::close);
   }
 
+  @Test
+  void manyThrottledPartitionsTakeTurnsWithinOneResponse() {
+    FetcherOptions options =
+        new FetcherOptions(0, () -> 1, MAX_WAIT, 1, RATE, BATCH_BYTES, Duration.ofSeconds(1));
+    ReplicaFetchers fetchers = new ReplicaFetchers(logs.host, _ -> new Leader(), options);
+    fetchers.throttles().configured().limitTo(RATE);
+    List<FollowedPartition> followed = new ArrayList<>();
+    logs.run(
+        () -> {
+          for (int i = 0; i < 40; i++) {
+            Replica replica = new Replica(logs.log(i, Durability.REPLICATED));
+            replica.throttle(new Replica.Throttled(false, true));
+            followed.add(
+                new FollowedPartition(
+                    replica,
+                    new PartitionRegistration(
+                        1, EPOCH, 1, List.of(0, 1), List.of(1), PartitionRegistration.NEVER)));
+          }
+          followed.forEach(fetchers::follow);
+        });
+    logs.simulation.runFor(AT_ONCE);
+    assertThat(followed.stream().mapToLong(FollowedPartition::highWatermark).sum() * BATCH_BYTES)
+        .as("the unused second, and one response")
+        .isBetween(1L, 2L * RATE);
+    logs.simulation.runUntil(() -> followed.stream().allMatch(p -> p.highWatermark() > 0), MOST);
+    logs.run(fetchers::close);
+  }
+
   /// A leader with the same records in every partition, and no sessions.
-  private final class Leader implements LeaderConnection {
+  private final class Leader extends EarlierLeader {
     @Override
-    public FetchResponse fetch(FetchRequest request, Deadline deadline)
-        throws InterruptedException {
+    FetchResponse fetch(FetchRequest request) throws InterruptedException {
       List<FetchRequest.FetchPartition> asked = request.topics().getFirst().partitions();
       if (asked.stream().allMatch(partition -> partition.fetchOffset() == BATCHES)) {
         logs.host.clock().sleep(MAX_WAIT);
@@ -189,8 +215,5 @@ final class ReplicationThrottleTest {
       batch.setPartitionLeaderEpoch(EPOCH);
       return new RecordData.Buffer(bytes);
     }
-
-    @Override
-    public void close() {}
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.replication;
 
 import io.millrace.host.Deadline;
+import io.millrace.host.Tasks;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
@@ -13,14 +14,11 @@ import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +35,6 @@ final class SimulatedBroker {
 
   /// The state of the running process; null while it is down.
   @Nullable Incarnation process;
-
-  /// Calls from other brokers that this one has not responded to yet.
-  final List<Call> calls = new ArrayList<>();
 
   public SimulatedBroker(int id, SimulatedHost host, ReplicatedCluster cluster) {
     this.id = id;
@@ -96,7 +91,13 @@ final class SimulatedBroker {
             state.partitions().entrySet()) {
           apply(each.getKey(), each.getValue(), state.minInsyncReplicas(), opened);
         }
+        boolean haveBrokersChanged =
+            !state.fenced().equals(applied.fenced())
+                || !state.brokerEpochs().equals(applied.brokerEpochs());
         applied = state;
+        if (haveBrokersChanged) {
+          partitions.led().forEach(LedPartition::reviewReplicas);
+        }
         if (!isUnfenced) {
           isUnfenced = true;
           cluster.controller.unfence(id);
@@ -114,7 +115,7 @@ final class SimulatedBroker {
     private void review() throws InterruptedException {
       while (true) {
         host.clock().sleep(MAX_LAG.dividedBy(4));
-        partitions.led().forEach(LedPartition::reviewReplicas);
+        context.reviews().runRound();
       }
     }
 
@@ -220,109 +221,106 @@ final class SimulatedBroker {
   /// After the process has died.
   void noteDown() {
     process = null;
-    List<Call> open = List.copyOf(calls);
-    calls.clear();
-    open.forEach(call -> call.fail("broker " + id + " is gone"));
   }
 
   boolean isUp() {
     return process != null;
   }
 
-  /// A fetch in flight.
-  static final class Call {
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition done = lock.newCondition();
-    private @Nullable FetchResponse response;
-    private @Nullable String failure;
+  /// Messages that arrive in their order, each after a delay. Like [#NEWS] it has no lock.
+  private final class Wire<T> {
+    private record Message<T>(T value, Deadline arrival) {}
 
-    void complete(FetchResponse answer) {
-      lock.lock();
-      try {
-        response = answer;
-        done.signalAll();
-      } finally {
-        lock.unlock();
-      }
+    private final ArrayDeque<Message<T>> messages = new ArrayDeque<>();
+
+    void put(T value) {
+      messages.add(new Message<>(value, host.clock().deadlineIn(cluster.delay(4))));
     }
 
-    void fail(String why) {
-      lock.lock();
-      try {
-        failure = why;
-        done.signalAll();
-      } finally {
-        lock.unlock();
-      }
+    boolean hasArrived() {
+      return !messages.isEmpty() && host.clock().isPast(messages.element().arrival);
     }
 
-    FetchResponse await(SimulatedHost caller, Deadline deadline)
-        throws IOException, InterruptedException {
-      lock.lock();
-      try {
-        while (response == null) {
-          if (failure != null || caller.clock().isPast(deadline)) {
-            throw new IOException(failure == null ? "no answer" : failure);
-          }
-          caller.clock().await(lock, done, deadline);
-        }
-        return response;
-      } finally {
-        lock.unlock();
-      }
+    @Nullable T poll() {
+      return hasArrived() ? messages.remove().value : null;
     }
   }
 
   private final class Connection implements LeaderConnection {
+    private static final Duration POLL = Duration.ofMillis(2);
+
     private final SimulatedBroker leader;
-    private @Nullable Call open;
+    private final Incarnation target;
+    private final @Nullable Incarnation origin = process;
+    private final Wire<FetchRequest> requests = new Wire<>();
+    private final Wire<FetchResponse> responses = new Wire<>();
     private boolean isClosed;
 
     Connection(SimulatedBroker leader) throws IOException {
-      this.leader = leader;
-      if (!leader.isUp() || cluster.isCut(id, leader.id)) {
+      Incarnation running = leader.process;
+      if (running == null || cluster.isCut(id, leader.id)) {
         throw new IOException("broker " + leader.id + " is not reached");
+      }
+      this.leader = leader;
+      this.target = running;
+      leader.host.tasks().start("serve " + id, this::serve);
+    }
+
+    private boolean isBroken() {
+      isClosed |= leader.process != target || process != origin || cluster.isCut(id, leader.id);
+      return isClosed;
+    }
+
+    /// A third of the processes are of an earlier version. Requests may outlive their connection.
+    private void serve() throws InterruptedException {
+      while (!isBroken() || !requests.messages.isEmpty()) {
+        FetchRequest request = requests.poll();
+        if (request == null) {
+          leader.host.clock().sleep(POLL);
+          continue;
+        }
+        Tasks.Body responder =
+            target.server.serve(request, target.epoch % 3 != 0, this::isBroken, responses::put);
+        if (responder != null) {
+          leader.host.tasks().start("respond " + id, responder);
+        }
       }
     }
 
     @Override
-    public FetchResponse fetch(FetchRequest request, Deadline deadline)
-        throws IOException, InterruptedException {
-      Incarnation target = leader.process;
-      if (isClosed || target == null || cluster.isCut(id, leader.id) || cluster.rarely()) {
+    public void send(FetchRequest request, Deadline deadline) throws IOException {
+      isClosed |= cluster.rarely();
+      if (isBroken()) {
         throw new IOException("the connection broke");
       }
-      Call call = new Call();
-      open = call;
-      leader.calls.add(call);
-      leader
-          .host
-          .tasks()
-          .start(
-              "serve " + id,
-              () -> {
-                leader.host.clock().sleep(cluster.delay(4));
-                FetchResponse answer = target.server.serve(request, () -> isClosed);
-                leader.host.clock().sleep(cluster.delay(4));
-                if (leader.calls.remove(call)) {
-                  call.complete(answer);
-                }
-              });
-      FetchResponse response = call.await(host, deadline);
-      if (cluster.isCut(id, leader.id)) {
-        throw new IOException("the answer was lost");
+      requests.put(request);
+    }
+
+    @Override
+    public FetchResponse receive(Deadline deadline) throws IOException, InterruptedException {
+      while (!isBroken() && !host.clock().isPast(deadline)) {
+        FetchResponse response = responses.poll();
+        if (response != null) {
+          return response;
+        }
+        host.clock().sleep(POLL);
       }
-      return response;
+      throw new IOException("no response");
+    }
+
+    @Override
+    public boolean hasResponse() {
+      return responses.hasArrived();
+    }
+
+    @Override
+    public boolean hasInput() {
+      return !responses.messages.isEmpty();
     }
 
     @Override
     public void close() {
       isClosed = true;
-      Call call = open;
-      if (call != null) {
-        leader.calls.remove(call);
-        call.fail("closed");
-      }
     }
   }
 }
