@@ -24,6 +24,13 @@ final class Allowances {
   @GuardedBy("lock")
   private long usedBytes;
 
+  /// What the bodies hold that have waited for more since the last release.
+  @GuardedBy("lock")
+  private long waitingBytes;
+
+  @GuardedBy("lock")
+  private long releases;
+
   Allowances(Clock clock, HttpLimits limits) {
     this.clock = clock;
     this.limits = limits;
@@ -71,7 +78,8 @@ final class Allowances {
     try {
       Deadline deadline = clock.deadlineIn(MEMORY_WAIT);
       while (usedBytes > held && usedBytes + bytes > limits.memoryBytes()) {
-        if (!clock.await(lock, freed, deadline)) {
+        // If all bodies wait, one has to give up.
+        if (waitingBytes + held == usedBytes || !awaitRelease(held, deadline)) {
           throw HttpError.temporary(
                   HttpReply.UNAVAILABLE,
                   "Other requests hold the %d bytes that this node has for request bodies."
@@ -85,10 +93,23 @@ final class Allowances {
     }
   }
 
+  @GuardedBy("lock")
+  private boolean awaitRelease(long held, Deadline deadline) throws InterruptedException {
+    long before = releases;
+    waitingBytes += held;
+    try {
+      return clock.await(lock, freed, deadline);
+    } finally {
+      waitingBytes -= releases == before ? held : 0;
+    }
+  }
+
   void release(long bytes) {
     lock.lock();
     try {
       usedBytes -= bytes;
+      waitingBytes = 0;
+      releases++;
       freed.signalAll();
     } finally {
       lock.unlock();

@@ -22,6 +22,7 @@ final class PeerSocket extends Socket {
 
   private final Net.Connection connection;
   private final Clock clock;
+  private final LargeHeads heads;
 
   /// When the client's time began to run: see [#restartPatience].
   private volatile long sinceNanos;
@@ -33,13 +34,15 @@ final class PeerSocket extends Socket {
 
   private volatile boolean isClosed;
 
-  /// Used by the connection's task only.
-  private long readableBytes = Long.MAX_VALUE;
+  /// The bytes of the head that is being read; negative between heads. Used by the connection's
+  /// task only.
+  private long headBytes = -1;
 
-  PeerSocket(Net.Connection connection, Clock clock) throws IOException {
+  PeerSocket(Net.Connection connection, Clock clock, LargeHeads heads) throws IOException {
     super((SocketImpl) null);
     this.connection = connection;
     this.clock = clock;
+    this.heads = heads;
     this.sinceNanos = clock.nanos();
   }
 
@@ -58,9 +61,13 @@ final class PeerSocket extends Socket {
     sinceNanos = clock.nanos();
   }
 
-  /// Makes reading fail after about this many bytes from now.
-  void limitReading(long bytes) {
-    readableBytes = bytes;
+  /// Counts the following bytes against the limits for heads.
+  void beginHead() {
+    headBytes = 0;
+  }
+
+  void endHead() {
+    headBytes = -1;
   }
 
   /// Negative if the connection is not waiting for its client.
@@ -77,13 +84,16 @@ final class PeerSocket extends Socket {
     return new BlockInput() {
       @Override
       public int read(byte[] bytes, int from, int length) throws IOException {
-        if (readableBytes <= 0) {
+        if (headBytes >= HttpLimits.MAX_HEAD_BYTES) {
           throw new MessageConstraintException("the head of the request is too large");
+        } else if (headBytes > LargeHeads.FREE_BYTES
+            && !heads.tryGrow(PeerSocket.this, headBytes)) {
+          throw new IOException("other requests hold the memory for large heads");
         }
         isWaiting = true;
         try {
           int count = length == 0 ? 0 : connection.read(ByteBuffer.wrap(bytes, from, length));
-          readableBytes -= Math.max(0, count);
+          headBytes += headBytes < 0 ? 0 : Math.max(0, count);
           return count;
         } finally {
           isWaiting = false;

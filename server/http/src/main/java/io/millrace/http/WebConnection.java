@@ -152,13 +152,13 @@ final class WebConnection implements HttpServerRequestHandler {
 
     @Override
     public @Nullable ClassicHttpRequest receiveRequestHeader() throws HttpException, IOException {
-      socket.limitReading(HttpLimits.MAX_HEAD_BYTES);
+      socket.beginHead();
       try {
         return super.receiveRequestHeader();
       } catch (MessageConstraintException e) {
         throw new RequestHeaderFieldsTooLargeException(String.valueOf(e.getMessage()), e);
       } finally {
-        socket.limitReading(Long.MAX_VALUE);
+        socket.endHead();
       }
     }
 

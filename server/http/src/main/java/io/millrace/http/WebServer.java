@@ -38,6 +38,7 @@ public final class WebServer implements Closeable {
   private final Host host;
   private final HttpLimits limits;
   private final Allowances allowances;
+  private final LargeHeads heads;
   private final WebWatcher watcher;
   private final List<Net.Listener> listeners = new ArrayList<>();
   private final ReentrantLock lock = new ReentrantLock();
@@ -63,6 +64,7 @@ public final class WebServer implements Closeable {
     this.host = host;
     this.limits = limits;
     this.allowances = new Allowances(host.clock(), limits);
+    this.heads = new LargeHeads(host.clock(), limits, watcher);
   }
 
   /// Starts to accept connections. Called before [#close], by the same task.
@@ -102,7 +104,7 @@ public final class WebServer implements Closeable {
       throws InterruptedException {
     while (true) {
       try {
-        admit(new PeerSocket(listener.accept(), host.clock()), entrance, pages);
+        admit(new PeerSocket(listener.accept(), host.clock(), heads), entrance, pages);
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException | OutOfMemoryError e) {
@@ -171,6 +173,7 @@ public final class WebServer implements Closeable {
       LOG.error("Cannot respond to the web client at {}", socket.remote(), e);
     } finally {
       socket.close();
+      heads.remove(socket);
       lock.lock();
       try {
         connections.remove(socket);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -139,5 +140,26 @@ final class WebServerTest {
     assertThat(exchange(request("/", "").repeat(100) + last("/")))
         .startsWith("HTTP/1.1 200")
         .contains("HTTP/1.1 429", "http.max.request.rate");
+  }
+
+  @Test
+  void unfinishedLargeHeadsAreClosedBeyondTheirMemory() throws Exception {
+    start(new HttpLimits(100, 4, 1000, 1000));
+    String path = "/" + "a".repeat(HttpLimits.MAX_LINE_BYTES - 100);
+    CountDownLatch closed = new CountDownLatch(20);
+    for (int i = 0; i < 40; i++) {
+      Socket socket = send("");
+      Thread.startVirtualThread(
+          () -> {
+            try {
+              socket.getOutputStream().write(("GET " + path).getBytes(StandardCharsets.UTF_8));
+              socket.getInputStream().readAllBytes();
+            } catch (IOException e) {
+              // reset
+            }
+            closed.countDown();
+          });
+    }
+    assertThat(closed.await(HttpLimits.PATIENCE.toSeconds() - 10, TimeUnit.SECONDS)).isTrue();
   }
 }

@@ -10,6 +10,7 @@ import io.millrace.config.SaslSettings;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
+import io.millrace.listeners.net.ClientConnection;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.InvalidConfigException;
@@ -72,7 +73,11 @@ public final class SecureNet {
   ///
   /// @param what the prefix of error messages about keys and certificates
   public Net of(ListenerSecurity security, String what) throws IOException {
-    return tls(security, what).map(encrypted -> encrypted.over(host.net())).orElse(host.net());
+    return tls(security, what)
+        .map(
+            encrypted ->
+                encrypted.over(host.net(), host.tasks().newLane(host.tasks().processors())))
+        .orElse(host.net());
   }
 
   /// Returns the TLS of a listener, if it uses TLS.
@@ -189,7 +194,7 @@ public final class SecureNet {
       throws IOException {
     return new ConnectionPool(
         host.with(of(security, "connections to other nodes")),
-        "node-" + nodeId,
+        ClientConnection.NODE_CLIENT_ID + nodeId,
         maxBytes,
         security.sasl().flatMap(SaslSettings::own));
   }

@@ -20,6 +20,7 @@ import io.millrace.security.sasl.ScramAccount;
 import io.millrace.security.sasl.ScramServer;
 import io.millrace.security.sasl.ServerExchange;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +32,10 @@ import org.slf4j.LoggerFactory;
 /// Authenticates the clients of a listener.
 public final class ListenerAuthenticator {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerAuthenticator.class);
+
+  /// Clients give up after 10 s. A check that has waited for this long is dropped, so that the
+  /// queue never fills with those of clients that have left.
+  private static final Duration MAX_CHECK_WAIT = Duration.ofSeconds(3);
 
   private final ListenerSecurity security;
   private final Clock clock;
@@ -95,7 +100,7 @@ public final class ListenerAuthenticator {
             given.passwords(role != Role.CLIENTS),
             userOfNodes.filter(_ -> role == Role.NODES),
             given.admitsStored());
-    this.users = new Users(configured, metadata, saltSecret, secrets, clock);
+    this.users = new Users(configured, metadata, saltSecret, secrets, host);
     this.grants = new Grants(metadata, clock);
   }
 
@@ -198,7 +203,14 @@ public final class ListenerAuthenticator {
         new PlainServer(
             (name, password) -> {
               proof.set(NodeCredentials.sameAs(password));
-              return users.verifyPassword(name, password);
+              return users
+                  .verifyPassword(name, password, clock.deadlineIn(MAX_CHECK_WAIT))
+                  .orElseThrow(
+                      () ->
+                          LoginException.temporary(
+                              "other password checks have delayed this one for "
+                                  + MAX_CHECK_WAIT.toSeconds()
+                                  + " s"));
             }),
         proof);
   }

@@ -1,8 +1,11 @@
 package io.millrace.listeners.login;
 
 import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.host.Host;
+import io.millrace.host.Lane;
 import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.ScramCredentials;
 import io.millrace.security.sasl.Scram;
 import io.millrace.security.sasl.ScramAccount;
 import io.millrace.security.sasl.ScramCredential;
@@ -23,6 +26,11 @@ public final class Users {
   private final SyntheticSalts salts;
   private final Optional<TokenSecrets> tokens;
   private final Clock clock;
+
+  /// For the derivation of keys, which anybody can cause.
+  private final Lane derivations;
+
+  private final PasswordVerdicts verdicts;
 
   /// Caches the credentials of the configured users. Deriving one deliberately takes some
   /// milliseconds.
@@ -52,12 +60,14 @@ public final class Users {
       CommittedMetadata metadata,
       byte[] secret,
       Optional<TokenSecrets> tokens,
-      Clock clock) {
+      Host host) {
     this.configured = configured;
     this.metadata = metadata;
     this.salts = new SyntheticSalts(metadata, secret);
     this.tokens = tokens;
-    this.clock = clock;
+    this.clock = host.clock();
+    this.verdicts = new PasswordVerdicts(ListenerAuthenticator.random(host.entropy()));
+    this.derivations = host.tasks().newLane(Math.max(1, host.tasks().processors() / 2));
   }
 
   /// Only the stored users.
@@ -67,7 +77,7 @@ public final class Users {
         metadata,
         ListenerAuthenticator.random(host.entropy()),
         Optional.empty(),
-        host.clock());
+        host);
   }
 
   /// The salt of a name without a stored credential.
@@ -78,7 +88,7 @@ public final class Users {
   /// What a client can authenticate as: a user, or the owner of a delegation token.
   Optional<ScramAccount> account(Scram scram, String name, boolean isToken) {
     if (isToken) {
-      return tokens.flatMap(secrets -> token(scram, name, secrets));
+      return tokens.flatMap(secrets -> derivations.run(() -> token(scram, name, secrets)));
     }
     return configuredPassword(name)
         .map(password -> credential(scram, name, password))
@@ -128,19 +138,43 @@ public final class Users {
 
   /// Whether a user has this password. A failure takes equally long whether or not the user exists.
   public boolean verifyPassword(String user, String given) {
+    return verifyPassword(user, given, Deadline.NEVER).orElseThrow();
+  }
+
+  /// The same for a client that gives up after some time. Empty if other checks have delayed this
+  /// one beyond the deadline.
+  Optional<Boolean> verifyPassword(String user, String given, Deadline deadline) {
     Optional<String> password = configuredPassword(user);
     if (password.isPresent() && MessageDigest.isEqual(bytes(given), bytes(password.get()))) {
-      return true;
+      return Optional.of(true);
     }
+    String key = verdicts.keyOf(user, given);
+    return verdicts
+        .find(metadata.committed().passwords(), key)
+        .or(() -> derivations.run(() -> derive(user, given, key, deadline)));
+  }
+
+  private Optional<Boolean> derive(String user, String given, String key, Deadline deadline) {
+    ScramCredentials passwords = metadata.committed().passwords();
+    Optional<Boolean> known = verdicts.find(passwords, key);
+    if (known.isPresent() || clock.isPast(deadline)) {
+      return known;
+    }
+    boolean isRight = verifyStored(user, given, configuredPassword(user).isPresent());
+    verdicts.add(passwords, key, isRight);
+    return Optional.of(isRight);
+  }
+
+  private boolean verifyStored(String user, String given, boolean isConfigured) {
     // A user may have a password for each mechanism, and tools change them one by one.
     for (Scram scram : Scram.values()) {
-      if (password.isEmpty()
+      if (!isConfigured
           && stored(scram, user).filter(known -> known.matches(scram, given)).isPresent()) {
         return true;
       }
     }
     for (Scram scram : Scram.values()) {
-      if (password.isPresent() || stored(scram, user).isEmpty()) {
+      if (isConfigured || stored(scram, user).isEmpty()) {
         var _ = salt(scram, user).credential(scram, given);
       }
     }

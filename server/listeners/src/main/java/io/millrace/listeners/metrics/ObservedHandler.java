@@ -54,9 +54,13 @@ final class ObservedHandler<Q extends ApiMessage> implements HandlerDecorator<Q>
     Reply reply = handler.handle(request, context);
     observer.times().noteHandled(kind, begin, observer.clock().nanos());
 
+    // Each further response of a stream counts from the one before.
+    long[] since = {begin};
     return reply.map(
         response -> {
-          observer.times().noteAnswered(kind, begin, observer.clock().nanos());
+          long now = observer.clock().nanos();
+          observer.times().noteAnswered(kind, since[0], now);
+          since[0] = now;
           if (!isOfFollower && response instanceof FetchResponse fetched) {
             noteFetched(fetched);
           } else if (response instanceof ShareFetchResponse shared) {

@@ -17,7 +17,10 @@ final class Admission {
 
   /// Other nodes may exceed the capacity by this many, so that clients cannot lock them out. The
   /// reserve of descriptors covers that.
-  private static final int FOR_NODES = 48;
+  private static final int FOR_NODES = 64;
+
+  /// The part of these that the inter-broker listener may take. The rest stays for the quorum.
+  private static final int FOR_BROKERS = 40;
 
   private final Map<String, Integer> countByAddress = new HashMap<>();
   private final Map<String, Integer> countByListener = new HashMap<>();
@@ -78,18 +81,44 @@ final class Admission {
     capacity = value;
   }
 
-  /// Admits and counts a connection, or returns the reason for rejecting it.
-  Optional<String> enter(String listener, String address) {
-    int allowance = limits.exempt().contains(listener) ? FOR_NODES : 0;
+  /// Why there are no resources for another client; empty if there are.
+  Optional<String> shortage(String listener) {
+    return shortage(listener, 0);
+  }
+
+  private Optional<String> shortage(String listener, int allowance) {
     if (total - allowance >= capacity.count()) {
       return Optional.of(
           "there are " + total + ", which is all that the limit of open files allows (ulimit -n)");
     }
-    int bytes = capacity.bytesOf(listener);
+    // Brokers may have taken their part of the allowance with larger connections.
+    int bytes =
+        Math.max(
+            capacity.bytesOf(listener), capacity.interBroker().map(capacity::bytesOf).orElse(0));
     if (totalBytes - (long) allowance * bytes >= capacity.heapBytes()) {
       return Optional.of("there are " + total + ", which is all that the heap allows (--heap)");
     }
 
+    if (total - allowance >= capacity.readBuffers()) {
+      return Optional.of(
+          "there are "
+              + total
+              + ", which is all that the direct memory allows (--heap, or -XX:MaxDirectMemorySize)");
+    }
+    return Optional.empty();
+  }
+
+  /// Admits and counts a connection, or returns the reason for rejecting it. During a [#shortage],
+  /// the caller has to make sure that the connection is a node's.
+  Optional<String> enter(String listener, String address) {
+    int allowance =
+        capacity.interBroker().filter(listener::equals).isPresent()
+            ? FOR_BROKERS
+            : limits.exempt().contains(listener) ? FOR_NODES : 0;
+    Optional<String> shortage = shortage(listener, allowance);
+    if (shortage.isPresent()) {
+      return shortage;
+    }
     if (count >= limits.max() && !limits.exempt().contains(listener)) {
       return Optional.of("there are " + count + " (max.connections)");
     }
@@ -105,7 +134,7 @@ final class Admission {
       count++;
     }
     total++;
-    totalBytes += bytes;
+    totalBytes += capacity.bytesOf(listener);
     countByListener.put(listener, ofListener + 1);
     countByAddress.put(address, ofAddress + 1);
     return Optional.empty();

@@ -32,7 +32,13 @@ import org.slf4j.LoggerFactory;
 /// [#run] is the connection's reading task. While the client only produces, a [SharedReader] reads
 /// in its place ([Lending]). Closing, from any task, ends it.
 public final class ClientConnection {
+  /// The client id of a node is this and its id.
+  public static final String NODE_CLIENT_ID = "node-";
+
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+
+  /// How long a connection beyond the capacity has to send its first request.
+  private static final Duration PROBATION = Duration.ofSeconds(3);
 
   private final Net.Connection socket;
   private final Host host;
@@ -49,6 +55,13 @@ public final class ClientConnection {
   private final AuthenticationSession login;
   private final int maxRequestBytes;
   private final long openedNanos;
+  private final NodeConnections nodes;
+
+  /// The kind of the reading task, and whether the connection has a place among the
+  /// [NodeConnections].
+  private TaskKind kind;
+
+  private volatile boolean isOfNode;
 
   /// Run when the connection has closed. Used only by the reading task.
   private final TreeMap<String, Runnable> closeActions = new TreeMap<>();
@@ -65,6 +78,9 @@ public final class ClientConnection {
   /// Whether the last inspection found the credential deleted. Used only by the inspecting task.
   private boolean wasRevoked;
 
+  /// See [#admitOnlyNode]. Null once the connection is admitted.
+  private volatile @Nullable String shortage;
+
   /// When the last complete request arrived.
   private volatile long lastRequestNanos;
 
@@ -79,7 +95,8 @@ public final class ClientConnection {
       SendBuffers sendBuffers,
       LargeRequests large,
       RequestFailures failures,
-      Notices notices) {}
+      Notices notices,
+      NodeConnections nodes) {}
 
   ClientConnection(
       Net.Connection socket,
@@ -91,6 +108,8 @@ public final class ClientConnection {
       Shared shared,
       int maxRequestBytes) {
     this.login = login;
+    this.nodes = shared.nodes();
+    this.kind = tasks;
     this.maxRequestBytes = maxRequestBytes;
     this.socket = socket;
     this.host = host;
@@ -130,6 +149,11 @@ public final class ClientConnection {
       }
 
       @Override
+      public void reserveForNode() {
+        ClientConnection.this.reserveForNode();
+      }
+
+      @Override
       public boolean awaitPause() throws IOException, InterruptedException {
         return awaitEndOfPause();
       }
@@ -165,10 +189,77 @@ public final class ClientConnection {
     return socket.remote();
   }
 
+  /// See [Caller.Connection#reserveForNode]. Called before [#run], or by the reading task.
+  void reserveForNode() {
+    if (!isOfNode && nodes.tryEnter()) {
+      isOfNode = true;
+      responses.dedicate();
+      frames.use(nodes.memory());
+    }
+  }
+
+  /// Closes the connection for this reason, unless its first request has the client id of a node.
+  /// That grants no permission, only one of the few reserved places.
+  void admitOnlyNode(String reason) {
+    shortage = reason;
+  }
+
+  private boolean isAdmitted(ByteBuffer frame) {
+    String reason = shortage;
+    if (reason == null) {
+      return true;
+    }
+    if (RequestLog.clientId(frame).toString().matches(NODE_CLIENT_ID + "\\d+")) {
+      shortage = null;
+      return true;
+    }
+    notices.log(
+        listener + " " + remote().host(),
+        "Refused a connection from %s: %s".formatted(remote(), reason));
+    return false;
+  }
+
+  /// Decides on the kind of task that calls [#run].
+  TaskKind chooseTask() {
+    kind = isOfNode ? TaskKind.DEDICATED : kind;
+    return kind;
+  }
+
   /// Serves the client until either side closes.
   public void run() throws InterruptedException {
     try {
-      login.identify(socket.certifiedName());
+      if (serve(true)) {
+        kind = TaskKind.DEDICATED;
+        host.tasks()
+            .startDedicated(
+                "requests of node at " + remote(),
+                () -> {
+                  var _ = serve(false);
+                })
+            .join();
+      }
+    } finally {
+      lending.flushes().handOver();
+      frames.close();
+      sayGoodbye();
+      close();
+      closeActions.values().forEach(this::runCloseAction);
+      if (isOfNode) {
+        nodes.leave();
+      }
+    }
+  }
+
+  private boolean needsOwnThread() {
+    return isOfNode && kind == TaskKind.VIRTUAL;
+  }
+
+  /// Returns true if a dedicated task has to continue, and false when the connection ends.
+  private boolean serve(boolean isNew) throws InterruptedException {
+    try {
+      if (isNew) {
+        login.identify(socket.certifiedName());
+      }
       boolean isProducer = false;
       for (ByteBuffer frame = next(); frame != null; frame = next()) {
         isProducer = Loan.suits(frame);
@@ -176,13 +267,15 @@ public final class ClientConnection {
         boolean goOn;
         try {
           // A response sent meanwhile may have started a pause.
-          goOn = awaitEndOfPause() && answer(frame);
+          goOn = isAdmitted(frame) && awaitEndOfPause() && answer(frame);
         } finally {
           frames.release();
         }
         if (!goOn) {
           responses.drain();
-          return;
+          return false;
+        } else if (needsOwnThread()) {
+          return true;
         }
       }
       if (isProducer) {
@@ -203,13 +296,8 @@ public final class ClientConnection {
     } catch (RuntimeException | Error e) {
       // For example a request that gets no memory, although no other request holds any.
       failures.log("Closed the connection from " + remote(), e);
-    } finally {
-      lending.flushes().handOver();
-      frames.close();
-      sayGoodbye();
-      close();
-      closeActions.values().forEach(this::runCloseAction);
     }
+    return false;
   }
 
   /// Waits until the pause is over. Returns false if the connection was closed meanwhile.
@@ -337,6 +425,10 @@ public final class ClientConnection {
   /// `maxIdleNanos`: how long a client may send nothing after its last response. `stallNanos`: how
   /// long a request, or a response without records, may stall midway.
   Optional<String> overdue(long now, long maxIdleNanos, long stallNanos) {
+    String reason = shortage;
+    if (reason != null && now - openedNanos > PROBATION.toNanos()) {
+      return Optional.of(reason);
+    }
     if (frames.isStalled(now, stallNanos)) {
       return Optional.of("it stalled in the middle of a request");
     }
@@ -356,6 +448,17 @@ public final class ClientConnection {
         Math.min(now - lastRequestNanos, responses.restNanos(now)) > maxIdleNanos
             && !lending.hasReplies();
     return isIdle ? Optional.of("it was idle") : Optional.empty();
+  }
+
+  /// Whether a request holds some of `memory`, and the client has neither sent nor read for
+  /// `stallNanos`.
+  boolean isStalledWith(RequestMemory memory, long now, long stallNanos) {
+    return frames.holds(memory)
+        && (frames.isStalled(now, stallNanos) || responses.isStalled(now, stallNanos, stallNanos));
+  }
+
+  Optional<FrameReader.Filling> filling(RequestMemory memory) {
+    return frames.filling(memory);
   }
 
   /// For diagnosis.

@@ -1,19 +1,22 @@
 package io.millrace.listeners.net;
 
+import io.millrace.config.Budgets;
 import io.millrace.host.Clock;
 import io.millrace.host.Net;
 import io.millrace.storage.file.BufferPool;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Splits the bytes of a connection into frames, each prefixed with a four-byte length.
 ///
 /// Small frames stay in the read buffer, which also takes the bytes after them, so that a burst of
 /// small frames costs one read. Medium-sized frames use a pooled buffer in its place, if one is
-/// free. A large frame gets a buffer of its own, which grows with the bytes that have arrived. So a
-/// false length costs little memory.
+/// free. A large frame gets a buffer of its own. That of a huge one grows with the bytes that have
+/// arrived, so a false length costs little memory.
 ///
 /// Used by the task that reads the connection.
 final class FrameReader {
@@ -25,14 +28,15 @@ final class FrameReader {
   /// The smallest request: API key, version, correlation id.
   static final int MIN_REQUEST = 8;
 
-  private static final int INPUT_SIZE = 8 * 1024;
+  private static final int INPUT_SIZE = Budgets.DirectMemory.READ_BUFFER_BYTES;
 
-  /// The first buffer of a large frame. It holds a usual batch, so that growing, which copies, is
-  /// rare.
-  private static final int FIRST_ALLOCATION = 256 * 1024;
+  /// The first buffer of a frame above an eighth of the memory. A smaller frame gets all at once:
+  /// requests that all wait to grow would get their memory one at a time, and be found stalled one
+  /// at a time.
+  private static final int FIRST_ALLOCATION = 2 << 20;
 
   private final Net.Connection connection;
-  private final RequestMemory memory;
+  private RequestMemory memory;
   private final @Nullable BufferPool readBuffers;
   private int minFrame = MIN_REQUEST;
   private int maxFrame;
@@ -48,6 +52,16 @@ final class FrameReader {
   /// The buffer of the last frame, if it has one of its own.
   private @Nullable ByteBuffer owned;
 
+  /// Where that buffer comes from. Any task may read this.
+  private volatile @Nullable RequestMemory lender;
+
+  /// The size of that buffer, and when it was acquired. Any task may read these.
+  private volatile int ownedBytes;
+
+  private volatile long acquiredNanos;
+
+  private final Clock clock;
+
   /// The progress of the frame that is arriving.
   private final Progress arrival;
 
@@ -59,10 +73,20 @@ final class FrameReader {
       @Nullable BufferPool readBuffers,
       int maxFrame) {
     this.readBuffers = readBuffers;
+    this.clock = clock;
     this.arrival = new Progress(clock);
     this.connection = connection;
     this.memory = memory;
     this.maxFrame = maxFrame;
+  }
+
+  /// Takes the buffers of later frames from other memory.
+  void use(RequestMemory other) {
+    memory = other;
+  }
+
+  boolean holds(RequestMemory some) {
+    return lender == some;
   }
 
   /// Sets the sizes of the smallest and the largest frame from now on.
@@ -207,7 +231,9 @@ final class FrameReader {
     ByteBuffer used = owned;
     if (used != null) {
       owned = null; // first: a buffer that is released twice would serve two requests at once
-      memory.release(used);
+      RequestMemory from = Objects.requireNonNull(lender);
+      lender = null;
+      from.release(used);
     }
   }
 
@@ -226,19 +252,19 @@ final class FrameReader {
   }
 
   private ByteBuffer large(int size) throws IOException, InterruptedException {
+    var _ = fillTo(INPUT_SIZE); // so that a length alone takes no shared memory
     arrival.end(); // waiting for memory is not the client's fault
     ByteBuffer buffer =
-        memory.acquire(Math.min(size, Math.max(input.remaining(), FIRST_ALLOCATION)));
-    owned = buffer;
-    arrival.begin();
+        memory.acquire(size <= memory.capacity() / 8 ? size : Math.min(size, FIRST_ALLOCATION));
+    lender = memory;
+    receiveInto(buffer);
     buffer.put(input.position(input.position() + Integer.BYTES));
     shrink();
     while (buffer.position() < size) {
       if (!buffer.hasRemaining()) {
         arrival.end();
         buffer = memory.grow(buffer, (int) Math.min(size, 2L * buffer.capacity()));
-        owned = buffer;
-        arrival.begin();
+        receiveInto(buffer);
       }
       buffer.limit(Math.min(size, buffer.capacity()));
       int count = connection.read(buffer);
@@ -249,6 +275,23 @@ final class FrameReader {
       buffer.limit(buffer.capacity());
     }
     return buffer.flip();
+  }
+
+  private void receiveInto(ByteBuffer buffer) {
+    owned = buffer;
+    ownedBytes = buffer.capacity();
+    acquiredNanos = clock.nanos();
+    arrival.begin();
+  }
+
+  /// The buffer of a frame that is still arriving.
+  record Filling(int bytes, long sinceNanos) {}
+
+  /// Empty unless a frame is arriving in a buffer of `some`.
+  Optional<Filling> filling(RequestMemory some) {
+    return holds(some) && arrival.isInProgress()
+        ? Optional.of(new Filling(ownedBytes, acquiredNanos))
+        : Optional.empty();
   }
 
   /// Makes `count` bytes available in [#input]. Returns false if the stream ends before the first.

@@ -33,7 +33,7 @@ record RequestLog(ApiRegistry apis, Caller caller) {
     }
   }
 
-  private static CharSequence clientId(ByteBuffer frame) {
+  static CharSequence clientId(ByteBuffer frame) {
     int start = CLIENT_ID + Short.BYTES;
     if (frame.limit() < start) {
       return "";

@@ -41,6 +41,10 @@ public final class RequestMemory {
   private final Allocator allocator;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition released = lock.newCondition();
+  private final Condition shortage = lock.newCondition();
+
+  @GuardedBy("lock")
+  private int waiting;
 
   @GuardedBy("lock")
   private final ArrayDeque<ByteBuffer>[] kept;
@@ -162,9 +166,31 @@ public final class RequestMemory {
       throw new OutOfMemoryError("All requests that hold memory wait for more");
     }
     stuckBytes += ownBytes;
-    for (long before = releaseCount; releaseCount == before; ) {
-      released.await();
+    waiting++;
+    shortage.signalAll();
+    try {
+      for (long before = releaseCount; releaseCount == before; ) {
+        released.await();
+      }
+    } finally {
+      waiting--;
     }
+  }
+
+  /// Waits until a request waits for memory.
+  void awaitShortage() throws InterruptedException {
+    lock.lock();
+    try {
+      while (waiting == 0) {
+        shortage.await();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  long capacity() {
+    return capacity;
   }
 
   /// Bytes that requests hold now.

@@ -42,7 +42,7 @@ final class ResponseQueue {
 
   private final Net.Connection socket;
   private final Host host;
-  private final TaskKind tasks;
+  private volatile TaskKind tasks;
   private final Runnable onFailure;
   private final ResponseWriter writer;
 
@@ -60,6 +60,9 @@ final class ResponseQueue {
 
   @GuardedBy("lock")
   private long owedBytes;
+
+  @GuardedBy("lock")
+  private boolean isDraining;
 
   /// `onFailure` closes the connection when its responses cannot be sent.
   ResponseQueue(
@@ -128,9 +131,11 @@ final class ResponseQueue {
   private void drain(Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
+      isDraining = true;
       while (!owed.isEmpty() && !abandoned && !host.clock().isPast(deadline)) {
         host.clock().await(lock, changed, deadline);
       }
+      isDraining = false;
     } finally {
       lock.unlock();
     }
@@ -191,18 +196,32 @@ final class ResponseQueue {
     owedBytes += heapBytes;
     if (!writerStarted) {
       writerStarted = true;
-      tasks.start(host.tasks(), "responses to " + socket.remote(), this::writeAll);
+      startWriter();
     } else {
       changed.signalAll();
     }
     return true;
   }
 
+  /// Has a platform thread write from the next response on.
+  void dedicate() {
+    tasks = TaskKind.DEDICATED;
+  }
+
+  private void startWriter() {
+    TaskKind kind = tasks;
+    kind.start(host.tasks(), "responses to " + socket.remote(), () -> writeAll(kind));
+  }
+
   /// The writing task. It removes a reply from the queue only after sending it, so an empty queue
   /// means that no write is in progress.
-  private void writeAll() throws InterruptedException {
+  private void writeAll(TaskKind kind) throws InterruptedException {
     try {
       for (Owed next = first(); next != null; next = first()) {
+        if (kind != tasks) {
+          startWriter();
+          return;
+        }
         writeFrom(next);
       }
 
@@ -234,6 +253,7 @@ final class ResponseQueue {
     List<ResponseWriter.Encoded> ready = new ArrayList<>();
     int count = 0;
     long heapBytes = 0;
+    Owed last = first;
     try {
       for (Owed next = first; next != null; next = readyAt(count)) {
         switch (next) {
@@ -245,12 +265,36 @@ final class ResponseQueue {
           }
         }
         count++;
+        last = next;
+        if (isStream(next)) {
+          break;
+        }
       }
       writer.writeAll(ready);
     } finally {
       ready.forEach(ResponseWriter.Encoded::close);
     }
-    remove(count, heapBytes);
+    remove(isStream(last) && tryContinue(last, count) ? count - 1 : count, heapBytes);
+  }
+
+  private static boolean isStream(Owed reply) {
+    return reply instanceof Awaited awaited && awaited.answer.hasMore();
+  }
+
+  /// Returns false, and ends a stream, if anything waits for its end.
+  ///
+  /// @param count the stream and the replies before it
+  private boolean tryContinue(Owed stream, int count) {
+    lock.lock();
+    try {
+      boolean continues = owed.size() == count && !isDraining;
+      if (!continues) {
+        stream.abandon();
+      }
+      return continues;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Returns the reply at an index of the queue if it needs no waiting; else null.

@@ -112,11 +112,15 @@ final class ResponseWriter {
       throw e;
     }
     List<MessageWriter.Chunk> chunks = own.chunks();
+    return new Encoded(response, chunks, heapBytes(chunks));
+  }
+
+  private static long heapBytes(List<MessageWriter.Chunk> chunks) {
     long heapBytes = 0;
     for (MessageWriter.Chunk chunk : chunks) {
       heapBytes += chunk instanceof MessageWriter.Chunk.Bytes(ByteBuffer b) ? b.remaining() : 0;
     }
-    return new Encoded(response, chunks, heapBytes);
+    return heapBytes;
   }
 
   void write(Encoded encoded) throws IOException {
@@ -159,8 +163,16 @@ final class ResponseWriter {
   private void send(List<MessageWriter.Chunk> chunks) throws IOException {
     hasRecords = false;
     progress.begin();
+    long size = heapBytes(chunks);
+    // Consumers and followers may take their time over records.
+    boolean isLarge =
+        size >= LargeResponses.MIN_BYTES
+            && chunks.stream().allMatch(MessageWriter.Chunk.Bytes.class::isInstance);
     Pieces pieces = new Pieces(buffers.take());
     try {
+      if (isLarge) {
+        buffers.large().add(socket, size);
+      }
       for (MessageWriter.Chunk chunk : chunks) {
         switch (chunk) {
           case MessageWriter.Chunk.Bytes(ByteBuffer bytes) -> pieces.send(bytes.duplicate());
@@ -169,6 +181,9 @@ final class ResponseWriter {
       }
       pieces.flush();
     } finally {
+      if (isLarge) {
+        buffers.large().remove(socket);
+      }
       buffers.release(pieces.joined);
       progress.end();
     }

@@ -1,9 +1,7 @@
 package io.millrace.listeners.net;
 
+import io.millrace.storage.file.BufferPool;
 import java.nio.ByteBuffer;
-import java.util.Deque;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /// Buffers outside the heap in which the parts of a response are joined for one write. A connection
 /// holds one only while it sends.
@@ -15,22 +13,24 @@ final class SendBuffers {
 
   private static final int HEAP_BYTES = 16 << 10;
 
-  private final Deque<ByteBuffer> free = new ConcurrentLinkedDeque<>();
-  private final AtomicInteger allocated = new AtomicInteger();
+  private final BufferPool pool =
+      new BufferPool(MAX_BUFFERS, () -> ByteBuffer.allocateDirect(BYTES));
+
+  /// The objects of a response take about twice its bytes again.
+  private final LargeResponses large = new LargeResponses(Runtime.getRuntime().maxMemory() / 16);
+
+  LargeResponses large() {
+    return large;
+  }
 
   ByteBuffer take() {
-    ByteBuffer buffer = free.pollFirst();
-    if (buffer != null) {
-      return buffer.clear();
-    }
-    return allocated.getAndUpdate(count -> Math.min(count + 1, MAX_BUFFERS)) < MAX_BUFFERS
-        ? ByteBuffer.allocateDirect(BYTES)
-        : ByteBuffer.allocate(HEAP_BYTES);
+    ByteBuffer pooled = pool.tryTake();
+    return pooled != null ? pooled : ByteBuffer.allocate(HEAP_BYTES);
   }
 
   void release(ByteBuffer buffer) {
     if (buffer.isDirect()) {
-      free.addFirst(buffer);
+      pool.giveBack(buffer);
     }
   }
 }

@@ -49,6 +49,7 @@ public final class SocketServer {
 
   private final List<Net.Listener> listeners = new ArrayList<>();
   private final List<Tasks.Task> acceptors = new ArrayList<>();
+  private final List<Tasks.Task> memoryWatches = new ArrayList<>();
 
   /// Signalled before the connections are closed: none is accepted afterwards.
   private final StopSignal stop;
@@ -92,7 +93,8 @@ public final class SocketServer {
             new SendBuffers(),
             large,
             failures,
-            new Notices(host.clock()));
+            new Notices(host.clock()),
+            new NodeConnections(host.tasks()));
   }
 
   /// Sets how many connections the node has descriptors and memory for, whatever the settings
@@ -160,15 +162,41 @@ public final class SocketServer {
   /// @param logins authenticates its clients
   public void serve(
       String name, Net.Listener listener, ListenerAuthenticator logins, ApiRegistry apis) {
+    listen(listener, new ListenerContext(name, logins::open, apis, Peers.CLIENTS));
+  }
+
+  /// Like [#serve], for a listener that only other nodes use.
+  public void serveNodes(
+      String name, Net.Listener listener, ListenerAuthenticator logins, ApiRegistry apis) {
+    listen(listener, new ListenerContext(name, logins::open, apis, Peers.NODES));
+  }
+
+  private void listen(Net.Listener listener, ListenerContext entrance) {
     listeners.add(listener);
     if (acceptors.isEmpty()) {
       acceptors.add(host.tasks().start("connection inspector", this::inspect));
+      for (RequestMemory memory : List.of(shared.memory(), shared.nodes().memory())) {
+        memoryWatches.add(
+            host.tasks()
+                .start(
+                    "stalled clients",
+                    new StalledClients(
+                            host.clock(), memory, this::openConnections, shared.notices())
+                        ::run));
+      }
     }
+    TaskKind kind = entrance.peers() == Peers.NODES ? TaskKind.DEDICATED : TaskKind.VIRTUAL;
     acceptors.add(
-        host.tasks()
-            .start(
-                "acceptor " + name,
-                () -> accept(listener, new ListenerContext(name, logins::open, apis, true))));
+        kind.start(host.tasks(), "acceptor " + entrance.name(), () -> accept(listener, entrance)));
+  }
+
+  private List<ClientConnection> openConnections() {
+    lock.lock();
+    try {
+      return List.copyOf(connections.keySet());
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Stops accepting, closes every connection and waits for their tasks to end.
@@ -191,24 +219,30 @@ public final class SocketServer {
     for (Tasks.Task task : acceptors) {
       task.join();
     }
+    for (Tasks.Task task : memoryWatches) {
+      task.cancel();
+      task.join();
+    }
     shared.readers().stop();
   }
 
   /// The name, authentication and APIs that all connections of a listener share.
-  ///
-  /// @param hasSockets whether threads of their own would speed its connections up
   private record ListenerContext(
-      String name,
-      Supplier<AuthenticationSession> sessions,
-      ApiRegistry apis,
-      boolean hasSockets) {}
+      String name, Supplier<AuthenticationSession> sessions, ApiRegistry apis, Peers peers) {}
+
+  private enum Peers {
+    CLIENTS,
+    NODES,
+    IN_PROCESS
+  }
 
   /// Serves a connection within this process, as if `user` had authenticated on it at a listener.
   public void adopt(String listener, Net.Connection connection, Principal user, ApiRegistry apis)
       throws IOException {
     admit(
         connection,
-        new ListenerContext(listener, () -> AuthenticationSession.of(user), apis, false));
+        new ListenerContext(
+            listener, () -> AuthenticationSession.of(user), apis, Peers.IN_PROCESS));
   }
 
   private void accept(Net.Listener listener, ListenerContext entrance) throws InterruptedException {
@@ -237,12 +271,13 @@ public final class SocketServer {
     Optional<String> refusal;
     lock.lock();
     try {
+      Optional<String> shortage = admission.shortage(name);
       refusal =
           stop.isGiven()
               ? Optional.of("the broker stops")
               : admission.enter(name, socket.remote().host());
       if (refusal.isEmpty()) {
-        serve(socket, entrance);
+        serve(socket, entrance, shortage);
       }
     } catch (OutOfMemoryError e) {
       admission.leave(name, socket.remote().host());
@@ -261,10 +296,12 @@ public final class SocketServer {
   }
 
   @GuardedBy("lock")
-  private void serve(Net.Connection socket, ListenerContext entrance) {
+  private void serve(Net.Connection socket, ListenerContext entrance, Optional<String> shortage) {
     String name = entrance.name();
     TaskKind kind =
-        entrance.hasSockets() && connections.size() < DEDICATED_CONNECTIONS
+        entrance.peers() != Peers.IN_PROCESS
+                && connections.size()
+                    < Math.min(DEDICATED_CONNECTIONS, host.tasks().maxThreads() / 16)
             ? TaskKind.DEDICATED
             : TaskKind.VIRTUAL;
     ClientConnection connection =
@@ -283,11 +320,18 @@ public final class SocketServer {
     } else if (!pause.isZero()) {
       connection.pauseFor(pause);
     }
+    if (entrance.peers() == Peers.NODES) {
+      connection.reserveForNode();
+    } else {
+      shortage.ifPresent(connection::admitOnlyNode);
+    }
     Tasks.Task task =
-        kind.start(
-            host.tasks(),
-            "requests of " + socket.remote(),
-            () -> serveUntilClosed(connection, name));
+        connection
+            .chooseTask()
+            .start(
+                host.tasks(),
+                "requests of " + socket.remote(),
+                () -> serveUntilClosed(connection, name));
     connections.put(connection, new Served(name, task));
     onCount.accept(connections.size());
   }

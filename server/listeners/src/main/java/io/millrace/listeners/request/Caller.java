@@ -69,6 +69,9 @@ public record Caller(
       return Optional.empty();
     }
 
+    /// Notes that another node uses the connection, which then no longer waits for clients.
+    default void reserveForNode() {}
+
     /// Delays the next request.
     void pauseFor(Duration time);
 

@@ -75,6 +75,11 @@ public sealed interface Reply {
     }
 
     @Override
+    public boolean hasMore() {
+      return answer.hasMore();
+    }
+
+    @Override
     public void abandon() {
       answer.abandon();
     }
@@ -107,6 +112,12 @@ public sealed interface Reply {
     /// Whether only a call of [#await] brings the response now, for example after a timeout.
     default boolean needsTask() {
       return true;
+    }
+
+    /// Whether [#await] has a further response to the same request. Such a stream lasts until the
+    /// connection has another reply to send, and is then abandoned.
+    default boolean hasMore() {
+      return false;
     }
 
     /// The connection is gone. A call of [#await], running or still to come, should return soon

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.host.Host;
 import io.millrace.host.jdk.JdkHost;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,8 @@ final class AdmissionTest {
   @Test
   void aFullNodeRefusesClientsAndStillLetsOtherNodesIn() {
     Admission admission = admission(limits(ANY, ANY, ""));
-    admission.setCapacity(new ConnectionCapacity(2, Long.MAX_VALUE, Set.of()));
+    admission.setCapacity(
+        new ConnectionCapacity(2, Long.MAX_VALUE, ANY, Set.of(), Optional.empty()));
     assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
     assertThat(admission.enter("B", "10.0.0.2")).isEmpty();
     assertThat(admission.enter("A", "10.0.0.3").orElseThrow()).contains("there are 2", "ulimit -n");
@@ -82,7 +84,8 @@ final class AdmissionTest {
   @Test
   void aConnectionWithTlsTakesTheHeapOfEightWithout() {
     Admission admission = admission(limits(ANY, ANY, ""));
-    admission.setCapacity(new ConnectionCapacity(ANY, 64 << 10, Set.of("SSL")));
+    admission.setCapacity(
+        new ConnectionCapacity(ANY, 64 << 10, ANY, Set.of("SSL"), Optional.empty()));
     assertThat(admission.enter("SSL", "10.0.0.1")).isEmpty();
     assertThat(admission.enter("A", "10.0.0.1").orElseThrow()).contains("--heap");
 
@@ -91,5 +94,32 @@ final class AdmissionTest {
       assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
     }
     assertThat(admission.enter("A", "10.0.0.1")).isPresent();
+  }
+
+  @Test
+  void brokersHaveAReserveAndLeaveOneForTheQuorum() {
+    Admission admission = admission(limits(ANY, ANY, ""));
+    admission.setCapacity(
+        new ConnectionCapacity(1, Long.MAX_VALUE, ANY, Set.of(), Optional.of("A")));
+    assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
+    for (int i = 0; i < 40; i++) {
+      assertThat(admission.shortage("A")).isPresent();
+      assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
+    }
+    assertThat(admission.enter("A", "10.0.0.1")).isPresent();
+    assertThat(admission.enter("CONTROLLER", "10.0.0.2")).isEmpty();
+  }
+
+  @Test
+  void brokersWithTlsLeaveRoomForAQuorumWithout() {
+    Admission admission = admission(limits(ANY, ANY, ""));
+    admission.setCapacity(
+        new ConnectionCapacity(ANY, 1 << 20, ANY, Set.of("SSL"), Optional.of("SSL")));
+    while (admission.enter("SSL", "10.0.0.1").isEmpty()) {
+      // until clients have taken the places of brokers, too
+    }
+    for (int i = 0; i < 24; i++) {
+      assertThat(admission.enter("CONTROLLER", "10.0.0.2")).isEmpty();
+    }
   }
 }

@@ -84,7 +84,7 @@ final class PausedClientTest {
     }
   }
 
-  private static ConnectionLimits limits() {
+  static ConnectionLimits limits() {
     return new ConnectionLimits(
         2 << 20,
         new AdmissionLimits(100, new TreeMap<>(), 100, new TreeMap<>(), new TreeSet<>()),
@@ -93,13 +93,21 @@ final class PausedClientTest {
   }
 
   private static ByteBuffer request() {
+    return request(500_000);
+  }
+
+  static ByteBuffer request(int bytes) {
+    return request(bytes, "test");
+  }
+
+  static ByteBuffer request(int bytes, String clientId) {
     MessageWriter writer = new MessageWriter();
     writer.beginFrame();
     RequestHeader.builder()
         .requestApiKey(ApiKey.PRODUCE.id())
         .requestApiVersion(VERSION)
         .correlationId(1)
-        .clientId("test")
+        .clientId(clientId)
         .build()
         .write(writer, ApiKey.PRODUCE.requestHeaderVersion(VERSION));
     ProduceRequest.builder()
@@ -110,7 +118,7 @@ final class PausedClientTest {
                     .partitionData(
                         List.of(
                             ProduceRequest.PartitionProduceData.builder()
-                                .records(new RecordData.Buffer(ByteBuffer.allocate(500_000)))
+                                .records(new RecordData.Buffer(ByteBuffer.allocate(bytes)))
                                 .build()))
                     .build()))
         .build()

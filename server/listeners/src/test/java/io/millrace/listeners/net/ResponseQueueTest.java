@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -230,5 +231,46 @@ final class ResponseQueueTest {
     assertThat(records.closed).hasValue(1);
     queue.abandon();
     first.isThere.countDown();
+  }
+
+  /// Responds whenever the test releases a permit.
+  private static final class Stream implements Reply.Answer {
+    final Semaphore due = new Semaphore(0);
+    final Semaphore waits = new Semaphore(0);
+    volatile boolean isAbandoned;
+
+    @Override
+    public ApiMessage await() throws InterruptedException {
+      waits.release();
+      due.acquire();
+      return fetched(new Records());
+    }
+
+    @Override
+    public boolean hasMore() {
+      return true;
+    }
+
+    @Override
+    public void abandon() {
+      isAbandoned = true;
+    }
+  }
+
+  @Test
+  void aStreamGoesOnUntilAnotherResponseWaitsForIt() throws Exception {
+    Stream stream = new Stream();
+    queue.sendLater(SLOT, stream);
+    stream.due.release(3);
+    stream.waits.acquire(4);
+    assertThat(client.taken).hasValue(3);
+    assertThat(stream.isAbandoned).isFalse();
+
+    queue.send(SLOT, fetched(new Records()));
+    stream.due.release();
+    queue.drain();
+
+    assertThat(client.taken).hasValue(5);
+    assertThat(stream.isAbandoned).isTrue();
   }
 }

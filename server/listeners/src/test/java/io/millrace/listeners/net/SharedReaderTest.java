@@ -93,8 +93,8 @@ final class SharedReaderTest {
         });
     directory = opened.getFirst();
     log = directory.log(name).orElseThrow();
-    log.setFlushListener(
-        () -> {
+    log.setListener(
+        _ -> {
           List<Runnable> waiting = List.copyOf(flushListeners);
           flushListeners.clear();
           waiting.forEach(Runnable::run);
@@ -264,7 +264,8 @@ final class SharedReaderTest {
             new SendBuffers(),
             new LargeRequests(host.clock(), 1 << 30),
             new RequestFailures(),
-            new Notices(host.clock()));
+            new Notices(host.clock()),
+            new NodeConnections(host.tasks()));
     var logins =
         new ListenerAuthenticator(
             host, ListenerSecurity.NONE, () -> ClusterImage.EMPTY, Optional.empty());

@@ -1,0 +1,108 @@
+package io.millrace.listeners.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.config.ListenerSecurity;
+import io.millrace.host.Deadline;
+import io.millrace.host.Net;
+import io.millrace.listeners.login.ListenerAuthenticator;
+import io.millrace.listeners.request.ApiHandler;
+import io.millrace.listeners.request.ApiRegistry;
+import io.millrace.listeners.request.Reply;
+import io.millrace.listeners.request.RequestContext;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class FullServerTest {
+  private static final Net.Endpoint ADDRESS = new Net.Endpoint("server", 9092);
+
+  private record Served(List<String> clientIds) implements ApiHandler<ProduceRequest> {
+    @Override
+    public ApiKey api() {
+      return ApiKey.PRODUCE;
+    }
+
+    @Override
+    public Reply handle(ProduceRequest request, RequestContext context) {
+      clientIds.add(context.clientId());
+      return new Reply.Silent();
+    }
+  }
+
+  @Test
+  void onlyNodesStayBeyondTheCapacity() {
+    try (Simulation simulation = new Simulation(1)) {
+      SimulatedHost host = simulation.host("server");
+      Served served = new Served(new ArrayList<>());
+      SocketServer server =
+          new SocketServer(
+              host, PausedClientTest.limits(), new RequestMemory(4 << 20), (_, _) -> Duration.ZERO);
+      server.limitTo(
+          new ConnectionCapacity(1, Long.MAX_VALUE, 100, Set.of(), Optional.of("A")), _ -> {});
+      var logins =
+          new ListenerAuthenticator(
+              host, ListenerSecurity.NONE, () -> ClusterImage.EMPTY, Optional.empty());
+      simulation.run(
+          host,
+          "start",
+          () ->
+              server.serve(
+                  "A", host.net().listen(ADDRESS), logins, new ApiRegistry(List.of(served))));
+      SimulatedHost client = simulation.host("client");
+      for (String id : List.of("first", "second", "silent", "node-2")) {
+        simulation.run(
+            client,
+            id,
+            () -> {
+              Net.Connection connection = client.net().connect(ADDRESS, Deadline.NEVER);
+              if (!id.equals("silent")) {
+                connection.write(PausedClientTest.request(10, id));
+              }
+            });
+      }
+      simulation.runFor(Duration.ofSeconds(5));
+
+      assertThat(served.clientIds()).containsExactlyInAnyOrder("first", "node-2");
+      assertThat(server.connectionCounts()).containsEntry("A", 2);
+    }
+  }
+
+  @Test
+  void theOldestUnreadResponseGivesWay() {
+    try (Simulation simulation = new Simulation(1)) {
+      SimulatedHost host = simulation.host("server");
+      simulation.run(
+          host,
+          "test",
+          () -> {
+            try (var _ = host.net().listen(ADDRESS)) {
+              LargeResponses large = new LargeResponses(20);
+              List<Net.Connection> sockets = new ArrayList<>();
+              for (int i = 0; i < 4; i++) {
+                sockets.add(host.net().connect(ADDRESS, Deadline.NEVER));
+                large.add(sockets.getLast(), 10);
+                large.remove(sockets.getFirst());
+              }
+              Net.Connection oldest = sockets.remove(1);
+              assertThatThrownBy(() -> oldest.write(ByteBuffer.allocate(1)))
+                  .isInstanceOf(ClosedChannelException.class);
+              for (Net.Connection open : sockets) {
+                open.write(ByteBuffer.allocate(1));
+              }
+            }
+          });
+    }
+  }
+}
