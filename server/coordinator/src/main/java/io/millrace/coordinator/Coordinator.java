@@ -101,7 +101,7 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
 
   /// Starts firing timers.
   public void start() {
-    timerTask = host.tasks().start("timers-" + topic, this::runTimers);
+    timerTask = host.tasks().startDedicated("timers-" + topic, this::runTimers);
   }
 
   private void runTimers() throws InterruptedException {
@@ -199,7 +199,12 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
   /// with `NOT_COORDINATOR`.
   public <A> Answer<A> ask(String key, Command<M, A> command)
       throws CoordinatorException, InterruptedException {
-    int partition = partitionFor(key);
+    return ask(partitionFor(key), command);
+  }
+
+  /// Like [#ask(String, Command)], for a partition.
+  public <A> Answer<A> ask(int partition, Command<M, A> command)
+      throws CoordinatorException, InterruptedException {
     if (!isCurrent(partition)) {
       throw new CoordinatorException(
           ErrorCode.NOT_COORDINATOR, topic + "-" + partition + " may be led by another broker");

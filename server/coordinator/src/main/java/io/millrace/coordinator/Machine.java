@@ -25,6 +25,9 @@ public interface Machine {
   /// Applies a record. Must not fail: the command has already been decided.
   void apply(StateRecord record, Provenance provenance);
 
+  /// Called before the log is replayed, if it may lack committed records below `endOffset`.
+  default void onLoss(long endOffset) {}
+
   /// Applies the end of a producer's transaction in this partition.
   default void applyMarker(EndMarker marker, long offset) {}
 

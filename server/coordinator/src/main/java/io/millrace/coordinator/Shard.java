@@ -9,7 +9,6 @@ import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.replication.LedPartition;
 import io.millrace.storage.log.AppendResult;
-import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -140,11 +139,10 @@ final class Shard<M extends Machine> implements Commands<M> {
   /// lock.
   @SuppressWarnings("GuardedBy")
   private void load(boolean isRepeated) {
-    PartitionLog log = partition.log();
-    long end = log.logEndOffset();
+    long end = partition.log().logEndOffset();
     long startedNanos = clock.nanos();
     try {
-      ShardLoader loader = new ShardLoader(log, schemas, machine);
+      ShardLoader loader = new ShardLoader(partition, schemas, machine);
       loader.load(end, this::accountLoaded);
       if (loader.recordCount() > 0) {
         LOG.info(

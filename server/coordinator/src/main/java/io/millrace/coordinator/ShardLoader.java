@@ -7,6 +7,8 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.ControlRecordType;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.RecordCursor;
+import io.millrace.replication.LedPartition;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
@@ -26,14 +28,16 @@ final class ShardLoader {
   private static final DecompressionLimit LIMIT = DecompressionLimit.ofBytes(1L << 30);
 
   private final PartitionLog log;
+  private final int uncleanEpoch;
   private final RecordSchemas schemas;
   private final Machine machine;
   private final BatchCursor batch = new BatchCursor();
   private long recordCount;
   private boolean isUnknownLogged;
 
-  ShardLoader(PartitionLog log, RecordSchemas schemas, Machine machine) {
-    this.log = log;
+  ShardLoader(LedPartition partition, RecordSchemas schemas, Machine machine) {
+    this.log = partition.log();
+    this.uncleanEpoch = partition.registration().uncleanEpoch();
     this.schemas = schemas;
     this.machine = machine;
   }
@@ -48,6 +52,10 @@ final class ShardLoader {
   ///
   /// @param goesOn called after each chunk; loading stops if it returns false
   void load(long endOffset, BooleanSupplier goesOn) throws IOException {
+    long lossEnd = Math.min(findLossEnd(), endOffset);
+    if (lossEnd > 0) {
+      machine.onLoss(lossEnd);
+    }
     long offset = log.logStartOffset();
     while (offset < endOffset && goesOn.getAsBoolean()) {
       try (LogSlice slice = log.readLocal(offset, READ_BYTES, endOffset)) {
@@ -63,6 +71,14 @@ final class ShardLoader {
         }
       }
     }
+  }
+
+  /// The offset below which committed records may be missing; 0 if none are.
+  private long findLossEnd() throws IOException {
+    long damageEnd = log.damage().lostOffsets().stream().mapToLong(OffsetRange::to).max().orElse(0);
+    return uncleanEpoch > 0
+        ? Math.max(damageEnd, log.endOffsetForEpoch(uncleanEpoch - 1).endOffset())
+        : damageEnd;
   }
 
   private void apply(long fromOffset) throws IOException {

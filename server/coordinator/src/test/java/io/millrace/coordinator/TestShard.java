@@ -38,6 +38,9 @@ public final class TestShard<M extends Machine> implements Commands<M> {
 
   public final StateBudget budget = new StateBudget();
 
+  /// What [#replay] reports to [Machine#onLoss].
+  public long lossEnd;
+
   private boolean isDeciding;
 
   /// How often a decision was refused because it did not fit.
@@ -290,6 +293,7 @@ public final class TestShard<M extends Machine> implements Commands<M> {
   public M replay() {
     TreeMap<String, Timer<M>> saved = new TreeMap<>(timers);
     M copy = newMachine();
+    copy.onLoss(lossEnd);
     for (Entry entry : log) {
       StateRecord record = entry.record();
       Machine.EndMarker marker = entry.marker();

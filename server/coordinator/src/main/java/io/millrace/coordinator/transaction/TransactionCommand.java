@@ -10,10 +10,13 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeTransactionsResponse;
 import io.millrace.protocol.message.EndTxnRequest;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FindOpenTransactionsResponse;
 import io.millrace.protocol.message.InitProducerIdRequest;
 import io.millrace.protocol.message.ListTransactionsRequest;
 import io.millrace.protocol.message.ListTransactionsResponse;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// All requests to a [TransactionMachine]: from producers, from tools, from the task that writes
@@ -135,6 +138,20 @@ public sealed interface TransactionCommand<A> extends Command<TransactionMachine
     }
   }
 
+  /// Returns the transactions of these producers that have not ended; empty if the partition is not
+  /// led in this epoch.
+  record FindOpen(Set<Long> producerIds, int leaderEpoch)
+      implements TransactionCommand<Optional<List<FindOpenTransactionsResponse.OpenTransaction>>> {
+    @Override
+    public Decision<Optional<List<FindOpenTransactionsResponse.OpenTransaction>>> decide(
+        TransactionMachine machine, Now now) {
+      return Decision.reply(
+          machine.leaderEpoch() == leaderEpoch
+              ? Optional.of(TransactionViews.open(machine.all(), producerIds))
+              : Optional.empty());
+    }
+  }
+
   /// Returns whether this leader of the partition still has to end the transaction.
   record IsEnding(Ending ending) implements TransactionCommand<Boolean> {
     @Override
@@ -209,6 +226,14 @@ public sealed interface TransactionCommand<A> extends Command<TransactionMachine
       return known != null && known.state().isPreparing()
           ? Decision.reply(true).then(machine.finishLater(known))
           : Decision.reply(false);
+    }
+  }
+
+  /// Removes an id whose last records may be lost.
+  record Retire(String id) implements TransactionCommand<Boolean> {
+    @Override
+    public Decision<Boolean> decide(TransactionMachine machine, Now now) {
+      return machine.retire(id);
     }
   }
 

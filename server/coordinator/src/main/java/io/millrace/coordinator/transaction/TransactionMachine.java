@@ -81,6 +81,7 @@ public final class TransactionMachine implements Machine {
 
   private final TreeMap<String, WaitingRequests> waiting = new TreeMap<>();
 
+  private final StaleIds stale = new StaleIds();
   private long heapBytes;
 
   /// No idle id was last updated before this time, which lets the search for old ids be skipped.
@@ -103,6 +104,11 @@ public final class TransactionMachine implements Machine {
   }
 
   @Override
+  public void onLoss(long endOffset) {
+    stale.setLossEnd(endOffset);
+  }
+
+  @Override
   public void apply(StateRecord record, Provenance provenance) {
     String id = ((TransactionLogKey) record.key()).transactionalId();
     if (record.value() instanceof TransactionLogValue value) {
@@ -111,10 +117,12 @@ public final class TransactionMachine implements Machine {
       Transaction after =
           Transaction.read(before == null ? id : before.id(), value).withLastEpoch(lastEpoch);
       byId.put(id, after);
+      stale.onRecord(id, provenance.offset());
       heapBytes += after.heapBytes() - heapBytesOf(before);
     } else {
       heapBytes -= heapBytesOf(byId.remove(id));
       lastEpochs.remove(id);
+      stale.onRemoved(id);
       context.timers().cancel(timeoutTimer(id));
     }
   }
@@ -164,8 +172,13 @@ public final class TransactionMachine implements Machine {
 
   @Override
   public void begin(Now now) {
+    stale.report(byId);
     for (Transaction known : byId.values()) {
-      if (known.state() == TransactionState.ONGOING) {
+      if (stale.contains(known.id()) && !StaleIds.canFinish(known)) {
+        context
+            .timers()
+            .set("retire/" + known.id(), Duration.ZERO, new TransactionCommand.Retire(known.id()));
+      } else if (known.state() == TransactionState.ONGOING) {
         long leftMs = known.startMs() + known.timeoutMs() - now.wallMs();
         watch(known, Math.clamp(leftMs, 0, known.timeoutMs()));
       } else if (known.state().isPreparing()) {
@@ -184,6 +197,10 @@ public final class TransactionMachine implements Machine {
 
   TransactionSettings settings() {
     return settings.get();
+  }
+
+  int leaderEpoch() {
+    return context.leaderEpoch();
   }
 
   @Nullable Transaction find(String id) {
@@ -205,6 +222,9 @@ public final class TransactionMachine implements Machine {
   /// Completes a transaction whose markers are written, then handles the requests that waited for
   /// it.
   Decision<Boolean> complete(Transaction known, Now now) {
+    if (stale.contains(known.id())) {
+      return retire(known.id());
+    }
     List<StateRecord> records = new ArrayList<>();
     Transaction next = known.completed(now.wallMs());
     records.add(next.record());
@@ -218,6 +238,13 @@ public final class TransactionMachine implements Machine {
     return follow(
         next,
         Decision.of(records, true).cutAnywhere().changing(() -> changes.forEach(Runnable::run)));
+  }
+
+  /// Removes an id if it is stale ([StaleIds]).
+  Decision<Boolean> retire(String id) {
+    return stale.contains(id)
+        ? Decision.of(List.of(StateRecord.tombstone(Transaction.key(id))), true)
+        : Decision.reply(false);
   }
 
   private void dropIfEmpty(String id, WaitingRequests requests) {
@@ -272,7 +299,8 @@ public final class TransactionMachine implements Machine {
   ///
   /// @param busy the answer if the request has waited too long
   <A> Decision<A> decide(String id, WaitingRequests.Rule<A> rule, A busy, Now now) {
-    return switch (rule.decide(byId.get(id), now)) {
+    Step<A> step = stale.contains(id) ? new Step.Busy<>() : rule.decide(byId.get(id), now);
+    return switch (step) {
       case Step.Answered<A>(A answer) -> Decision.reply(answer);
       case Step.Changed<A>(Transaction next, A answer) ->
           follow(next, Decision.of(List.of(next.record()), answer));

@@ -6,11 +6,13 @@ import io.millrace.protocol.ByTopic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeTransactionsResponse;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FindOpenTransactionsResponse;
 import io.millrace.protocol.message.ListTransactionsRequest;
 import io.millrace.protocol.message.ListTransactionsResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Describes and lists transactions for admin tools (KIP-664, KIP-994, KIP-1152).
@@ -70,6 +72,19 @@ public final class TransactionViews {
       }
     }
     return shown;
+  }
+
+  static List<FindOpenTransactionsResponse.OpenTransaction> open(
+      Collection<Transaction> all, Set<Long> producerIds) {
+    return all.stream()
+        .filter(known -> !known.state().isIdle() && producerIds.contains(known.producer().id()))
+        .map(
+            known ->
+                FindOpenTransactionsResponse.OpenTransaction.builder()
+                    .producerId(known.producer().id())
+                    .startTimeMs(known.startMs())
+                    .build())
+        .toList();
   }
 
   private static boolean matchesFilters(

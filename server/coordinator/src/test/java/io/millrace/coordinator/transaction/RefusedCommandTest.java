@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -154,6 +155,10 @@ class RefusedCommandTest {
               return new TransactionCommand.GiveUpWaiting(ID);
             }));
     examples.put(TransactionCommand.Resume.class, List.of(_ -> new TransactionCommand.Resume(ID)));
+    examples.put(TransactionCommand.Retire.class, List.of(_ -> new TransactionCommand.Retire(ID)));
+    examples.put(
+        TransactionCommand.FindOpen.class,
+        List.of(_ -> new TransactionCommand.FindOpen(Set.of(2L), 0)));
     examples.put(TransactionCommand.Expire.class, List.of(_ -> new TransactionCommand.Expire()));
     examples.put(
         TransactionCommand.OldestCommit.class, List.of(_ -> new TransactionCommand.OldestCommit()));
