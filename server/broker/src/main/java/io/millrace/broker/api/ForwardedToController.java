@@ -51,6 +51,14 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
       return false;
     }
 
+    /// Returns the response to a forwarded request. It may have been sent twice, and then the
+    /// second attempt fails because the first has made the change.
+    ///
+    /// @param before the metadata when the request arrived
+    default ApiMessage afterForwarding(ClusterImage before, ApiMessage response) {
+      return response;
+    }
+
     /// For changes that only the latest metadata is sure to show.
     static <Q> Visibility<Q> inLatest() {
       return new Visibility<>() {
@@ -157,6 +165,7 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
     private final Q request;
     private final RequestContext context;
     private final Deadline deadline;
+    private final ClusterImage before = link.metadata().committed();
     private volatile boolean isAbandoned;
 
     Forwarding(Q request, RequestContext context) {
@@ -174,15 +183,16 @@ public final class ForwardedToController<Q extends ApiMessage> implements ApiHan
         boolean isLeading = link.isLeading().getAsBoolean();
         Optional<ApiMessage> response = isLeading ? Optional.of(answerHere()) : send();
         if (response.isPresent() && !ControllerResponses.isNotController(response.get())) {
+          ApiMessage result = visibility.afterForwarding(before, response.get());
           if (isLeading) {
             awaitInForce();
           } else if (visibility.needsLatest()) {
             latest.await();
             awaitInForce();
           } else {
-            awaitImage(image -> visibility.isShown(image, request, response.get()));
+            awaitImage(image -> visibility.isShown(image, request, result));
           }
-          return response.get();
+          return result;
         }
         link.clock().sleep(PAUSE);
       }

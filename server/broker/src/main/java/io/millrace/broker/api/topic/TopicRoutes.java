@@ -40,7 +40,7 @@ public final class TopicRoutes {
   public List<Route<?>> forwarded(ControllerLink link) {
     return List.of(
         link.forward(create, CreateTopicsRequest::timeoutMs, TopicVisibility::isCreated),
-        link.forward(delete, DeleteTopicsRequest::timeoutMs, TopicVisibility::isDeleted),
+        link.forward(delete, DeleteTopicsRequest::timeoutMs, new TopicVisibility.Deleted()),
         link.forward(grow, CreatePartitionsRequest::timeoutMs, TopicVisibility::isGrown));
   }
 

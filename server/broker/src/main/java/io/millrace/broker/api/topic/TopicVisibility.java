@@ -1,5 +1,6 @@
 package io.millrace.broker.api.topic;
 
+import io.millrace.broker.api.ForwardedToController;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.ApiMessage;
@@ -14,6 +15,7 @@ import io.millrace.protocol.message.DeleteTopicsResponse;
 import io.millrace.protocol.message.DeleteTopicsResponse.DeletableTopicResult;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
+import java.util.Optional;
 
 /// Tests whether a broker's metadata reflect the topic change that a response reports.
 final class TopicVisibility {
@@ -27,20 +29,45 @@ final class TopicVisibility {
             .allMatch(topic -> image.topic(topic.name()).isPresent());
   }
 
-  static boolean isDeleted(ClusterImage image, DeleteTopicsRequest request, ApiMessage response) {
-    return !(response instanceof DeleteTopicsResponse deleted)
-        || deleted.responses().stream()
-            .filter(topic -> isDone(topic.errorCode()))
-            .noneMatch(topic -> exists(image, topic));
+  static final class Deleted implements ForwardedToController.Visibility<DeleteTopicsRequest> {
+    @Override
+    public boolean isShown(ClusterImage image, DeleteTopicsRequest request, ApiMessage response) {
+      return !(response instanceof DeleteTopicsResponse deleted)
+          || deleted.responses().stream()
+              .filter(topic -> isDone(topic.errorCode()))
+              .allMatch(topic -> find(image, topic).isEmpty());
+    }
+
+    /// A topic that has gone since the request arrived is deleted, not unknown.
+    @Override
+    public ApiMessage afterForwarding(ClusterImage before, ApiMessage response) {
+      return response instanceof DeleteTopicsResponse deleted
+          ? deleted.toBuilder()
+              .responses(deleted.responses().stream().map(each -> correct(before, each)).toList())
+              .build()
+          : response;
+    }
+
+    private static DeletableTopicResult correct(ClusterImage before, DeletableTopicResult result) {
+      boolean isUnknown =
+          result.errorCode() == ErrorCode.UNKNOWN_TOPIC_ID.code()
+              || result.errorCode() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.code();
+      return find(before, result)
+          .filter(_ -> isUnknown)
+          .map(
+              topic ->
+                  DeletableTopicResult.builder().name(topic.name()).topicId(topic.id()).build())
+          .orElse(result);
+    }
   }
 
-  private static boolean exists(ClusterImage image, DeletableTopicResult topic) {
+  private static Optional<Topic> find(ClusterImage image, DeletableTopicResult topic) {
     String name = topic.name();
     // A new topic may have the same name; only the id distinguishes them.
     if (name != null && topic.topicId().isZero()) {
-      return image.topic(name).isPresent();
+      return image.topic(name);
     }
-    return image.topic(topic.topicId()).isPresent();
+    return image.topic(topic.topicId());
   }
 
   static boolean isGrown(ClusterImage image, CreatePartitionsRequest request, ApiMessage response) {
