@@ -39,6 +39,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -109,7 +110,13 @@ final class ConnectionsPart implements Part {
             .map(Listeners.Bound::name)
             .collect(Collectors.toUnmodifiableSet());
     return new ConnectionCapacity(
-        budgets.descriptors().maxConnections(), budgets.connectionBytes(), encrypted);
+        budgets.descriptors().maxConnections(),
+        budgets.connectionBytes(),
+        budgets.directMemory().connections(),
+        encrypted,
+        Optional.of(node.config().network().interBroker())
+            .filter(
+                _ -> !listeners.controllers().isEmpty() || !node.config().node().isController()));
   }
 
   Observer observer() {
@@ -241,7 +248,12 @@ final class ConnectionsPart implements Part {
                 all, node.clusterId(), node.id(), controller.metadata())));
     ApiRegistry apis = registry.apply(all);
     for (Listeners.Bound listener : bound) {
-      server.serve(listener.name(), listener.socket(), authentication.at(listener.name()), apis);
+      if (listeners.controllers().contains(listener)) {
+        server.serveNodes(
+            listener.name(), listener.socket(), authentication.at(listener.name()), apis);
+      } else {
+        server.serve(listener.name(), listener.socket(), authentication.at(listener.name()), apis);
+      }
     }
   }
 

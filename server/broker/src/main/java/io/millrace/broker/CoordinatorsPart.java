@@ -9,6 +9,8 @@ import io.millrace.broker.metrics.BudgetMetrics;
 import io.millrace.broker.metrics.GroupMetrics;
 import io.millrace.broker.replicas.PartitionListener;
 import io.millrace.broker.transactions.ControllerProducerIds;
+import io.millrace.broker.transactions.HangingTransactions;
+import io.millrace.broker.transactions.OpenTransactions;
 import io.millrace.broker.transactions.ProducerIds;
 import io.millrace.broker.transactions.Transactions;
 import io.millrace.cluster.Node;
@@ -43,6 +45,7 @@ import java.util.SortedMap;
 public final class CoordinatorsPart implements Part, PartitionListener {
   private final Coordinator<GroupMachine> groups;
   private final Transactions transactions;
+  private final HangingTransactions hanging;
   private final SortedMap<CoordinatorType, Coordinator<?>> all;
   private final GroupMetrics metrics;
   private final StateTopics topics;
@@ -97,6 +100,16 @@ public final class CoordinatorsPart implements Part, PartitionListener {
     routes.add(GroupRoutes.findCoordinator(metadata, topics, all));
     routes.addAll(GroupRoutes.all(groups, host.entropy(), seen, hooks.groupDeletions()));
     routes.addAll(TransactionRoutes.all(transactions, groups, producerIds, topics, seen));
+    hanging =
+        new HangingTransactions(
+            host,
+            base.partitions(),
+            new OpenTransactions(metadata, node.withSelf(routes, base.peers()), host.clock()),
+            transactions.ownMarkers(),
+            () ->
+                node.settings()
+                    .effective(metadata.committed())
+                    .get(BrokerKeys.TRANSACTION_MAX_TIMEOUT_MS));
   }
 
   private void limitTo(Budgets.Coordinators budgets) {
@@ -148,6 +161,7 @@ public final class CoordinatorsPart implements Part, PartitionListener {
   @Override
   public void start() {
     all.values().forEach(Coordinator::start);
+    hanging.start();
   }
 
   @Override
@@ -157,7 +171,6 @@ public final class CoordinatorsPart implements Part, PartitionListener {
         coordinator.lead(partition);
       }
     }
-    transactions.lostMarkers().onLeading(partition);
   }
 
   @Override
@@ -176,7 +189,7 @@ public final class CoordinatorsPart implements Part, PartitionListener {
 
   @Override
   public void close() {
-    transactions.lostMarkers().close();
+    hanging.close();
     all.values().forEach(Coordinator::close);
   }
 }

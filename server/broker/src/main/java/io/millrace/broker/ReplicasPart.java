@@ -75,7 +75,6 @@ final class ReplicasPart implements Part {
             host,
             node.settings(),
             metadata,
-            partitions,
             new Replication.Channels(
                 new PeerLeaderConnections(peers, host.clock()),
                 isrChanges,

@@ -157,4 +157,9 @@ public final class DirectoryAssignments implements Closeable {
   public void close() throws IOException {
     outbox.close();
   }
+
+  /// Whether this broker has handled the response to its registration.
+  public boolean isRegistered() {
+    return brokerEpoch.getAsLong() >= 0;
+  }
 }

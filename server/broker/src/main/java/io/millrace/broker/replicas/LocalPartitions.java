@@ -61,8 +61,8 @@ public final class LocalPartitions implements ImageListener {
   private final Set<TopicPartition> unreadable = new HashSet<>();
 
   /// Other replicas whose logs could not be opened, because the disk is full, or because it has
-  /// errors and no other replica has all committed records; and leaders that wait for the object
-  /// store. They are retried with the next image.
+  /// errors and no other replica has all committed records; leaders that wait for the object store;
+  /// and compacted followers that wait for the registration. They are retried with the next image.
   private final Set<TopicPartition> unopened = new TreeSet<>();
 
   private volatile boolean hasUnopened;
@@ -109,6 +109,20 @@ public final class LocalPartitions implements ImageListener {
         LOG.error("Cannot set aside stray logs: {}", e.getMessage());
       }
     }
+    if (hasTidied && storage.assignments().isRegistered()) {
+      storage.directories().settleRollbacks(this::haveAllRoles);
+    }
+  }
+
+  /// Whether every replica of this broker leads or follows.
+  private boolean haveAllRoles() {
+    return image.topics().all().stream()
+        .allMatch(
+            topic ->
+                topic.partitions().entrySet().stream()
+                    .filter(each -> each.getValue().isOn(brokerId))
+                    .allMatch(
+                        each -> roles.hasRole(new TopicPartition(topic.name(), each.getKey()))));
   }
 
   /// Whether there are replicas that the next image would retry.
@@ -311,6 +325,10 @@ public final class LocalPartitions implements ImageListener {
         unopened.add(name);
       } else if (placement.leader() == brokerId) {
         roles.lead(name, replica, registration, config.get(BrokerKeys.MIN_INSYNC_REPLICAS));
+      } else if (replica.log().config().retention().isCompacting()
+          && !storage.assignments().isRegistered()) {
+        // Only the response to the registration says whether the disk was restored.
+        unopened.add(name);
       } else {
         dropIfOutdated(replica, home.get(), placement);
         roles.follow(name, replica, registration);
@@ -418,7 +436,11 @@ public final class LocalPartitions implements ImageListener {
       // The log starts too late. A follower also needs the earlier records.
       replica.resetTo(0);
     } else if (placement.leader() != brokerId) {
-      replica.truncateTo(log.damage().lostFrom());
+      // The leader may have removed tombstones and markers of the records before old damage.
+      long lostFrom = log.damage().lostFrom();
+      boolean isOld = lostFrom < log.view().segments().active().baseOffset();
+      replica.truncateTo(
+          isOld && log.mayBeCompacted() ? Math.min(lostFrom, log.logStartOffset()) : lostFrom);
     }
     log.damage().accept();
     return true;

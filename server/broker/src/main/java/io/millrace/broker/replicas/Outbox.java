@@ -25,7 +25,7 @@ final class Outbox<T> implements Closeable {
 
   void start(String name, Sender<T> sender) {
     task =
-        tasks.start(
+        tasks.startDedicated(
             name,
             () -> {
               for (List<T> batch = waiting.takeAll(); !batch.isEmpty(); batch = waiting.takeAll()) {

@@ -34,8 +34,28 @@ public final class PeerLeaderConnections implements LeaderConnections {
 
   private record Connected(ApiConnection connection) implements LeaderConnection {
     @Override
-    public FetchResponse fetch(FetchRequest request, Deadline deadline) throws IOException {
-      return (FetchResponse) connection.call(ApiKey.FETCH, FETCH_VERSION, request, deadline);
+    public void send(FetchRequest request, Deadline deadline) throws IOException {
+      connection.post(ApiKey.FETCH, FETCH_VERSION, request, deadline);
+    }
+
+    @Override
+    public FetchResponse receive(Deadline deadline) throws IOException {
+      return (FetchResponse) connection.receive(ApiKey.FETCH, FETCH_VERSION, deadline);
+    }
+
+    @Override
+    public boolean hasInput() {
+      return connection.hasInput();
+    }
+
+    @Override
+    public boolean hasResponse() {
+      return connection.hasResponse();
+    }
+
+    @Override
+    public boolean isExpiring() {
+      return connection.needsReauthentication();
     }
 
     @Override

@@ -109,6 +109,10 @@ public final class ReplicaRoles {
     fetchers.follow(partition);
   }
 
+  boolean hasRole(TopicPartition name) {
+    return partitions.find(name).isPresent() || partitions.findFollowed(name).isPresent();
+  }
+
   /// Ends the role of a replica, if it has one. Its log stays open.
   void end(TopicPartition name) {
     if (partitions.find(name).isPresent()) {

@@ -10,8 +10,6 @@ import io.millrace.replication.FetcherOptions;
 import io.millrace.replication.IsrChanges;
 import io.millrace.replication.LeaderConnections;
 import io.millrace.replication.LeaderContext;
-import io.millrace.replication.LedPartition;
-import io.millrace.replication.Partitions;
 import io.millrace.replication.ReplicaFetchers;
 import io.millrace.replication.ReplicationThrottle;
 import java.io.Closeable;
@@ -34,7 +32,6 @@ public final class Replication implements Closeable {
   /// The maximum interval between ISR checks.
   private static final Duration REVIEW = Duration.ofMillis(500);
 
-  private final Partitions partitions;
   private final LeaderContext context;
   private final ReplicaFetchers fetchers;
   private final Periodic review;
@@ -49,15 +46,9 @@ public final class Replication implements Closeable {
       LongSupplier brokerEpoch,
       BooleanSupplier inTouch) {}
 
-  public Replication(
-      Host host,
-      BrokerSettings settings,
-      ClusterMetadata metadata,
-      Partitions partitions,
-      Channels ways) {
+  public Replication(Host host, BrokerSettings settings, ClusterMetadata metadata, Channels ways) {
     Config config = settings.started();
     this.review = new Periodic(host, "isr-review");
-    this.partitions = partitions;
     this.context =
         new LeaderContext(
             settings.nodeId(),
@@ -109,7 +100,7 @@ public final class Replication implements Closeable {
   public void start() {
     Duration half = context.maxLag().dividedBy(2);
     Duration period = half.compareTo(REVIEW) < 0 ? half : REVIEW;
-    review.start(period, () -> partitions.led().forEach(LedPartition::reviewReplicas));
+    review.startDedicated(period, context.reviews()::runRound);
   }
 
   @Override

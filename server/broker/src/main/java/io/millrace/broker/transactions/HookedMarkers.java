@@ -26,7 +26,7 @@ record HookedMarkers(
     ClusterImage before = metadata.committed();
     List<ErrorCode> errors = markers.write(partitions, ending);
     for (TransactionEndHook hook : hooks) {
-      errors = hook.afterMarkers(partitions, ending, before, errors);
+      errors = hook.afterMarkers(partitions, ending, before, errors, markers);
     }
     return errors;
   }

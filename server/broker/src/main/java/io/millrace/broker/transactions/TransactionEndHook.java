@@ -1,6 +1,7 @@
 package io.millrace.broker.transactions;
 
 import io.millrace.coordinator.transaction.TransactionFollowUps;
+import io.millrace.coordinator.transaction.TransactionMarkers;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
@@ -13,10 +14,12 @@ public interface TransactionEndHook {
   ///
   /// @param before the metadata from before the markers were written
   /// @param errors those of the markers
+  /// @param markers writes further ones
   List<ErrorCode> afterMarkers(
       List<TopicPartition> partitions,
       TransactionFollowUps.Ending ending,
       ClusterImage before,
-      List<ErrorCode> errors)
+      List<ErrorCode> errors,
+      TransactionMarkers markers)
       throws InterruptedException;
 }

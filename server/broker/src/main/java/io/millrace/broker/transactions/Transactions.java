@@ -12,9 +12,6 @@ import io.millrace.coordinator.transaction.TransactionMarkers;
 import io.millrace.coordinator.transaction.TransactionSettings;
 import io.millrace.host.Host;
 import io.millrace.listeners.settings.BrokerSettings;
-import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.config.BrokerKeys;
-import io.millrace.metadata.config.TopicKeys;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -22,7 +19,6 @@ import java.util.OptionalLong;
 public final class Transactions {
   private final Coordinator<TransactionMachine> coordinator;
   private final TransactionMarkers ownMarkers;
-  private final LostMarkers lostMarkers;
 
   private final CoordinatorVerification verification;
   private final DecisionClock decisions;
@@ -45,14 +41,6 @@ public final class Transactions {
       MarkerChannels markers,
       ProducerIds producerIds) {
     ownMarkers = new LocalTransactionMarkers(partitions, groups, host.clock());
-    lostMarkers =
-        new LostMarkers(
-            host,
-            ownMarkers,
-            () ->
-                settings.effective(metadata.committed()).get(BrokerKeys.TRANSACTION_MAX_TIMEOUT_MS),
-            () -> areCoordinatorsAvailable(settings, metadata.committed()));
-
     MarkerDelivery delivery =
         new MarkerDelivery(
             host.clock(),
@@ -87,18 +75,6 @@ public final class Transactions {
             host.clock());
   }
 
-  /// Whether every partition of `__transaction_state` has a leader that can commit.
-  private static boolean areCoordinatorsAvailable(BrokerSettings settings, ClusterImage image) {
-    int minInSync =
-        settings.topic(image, StateTopics.TRANSACTIONS).get(TopicKeys.MIN_INSYNC_REPLICAS);
-    return image.topic(StateTopics.TRANSACTIONS).stream()
-        .flatMap(topic -> topic.partitions().values().stream())
-        .allMatch(
-            partition ->
-                partition.hasLeader()
-                    && partition.isr().size() >= Math.min(minInSync, partition.replicas().size()));
-  }
-
   public Coordinator<TransactionMachine> coordinator() {
     return coordinator;
   }
@@ -116,10 +92,6 @@ public final class Transactions {
   /// Writes markers into the partitions that this broker leads.
   public TransactionMarkers ownMarkers() {
     return ownMarkers;
-  }
-
-  public LostMarkers lostMarkers() {
-    return lostMarkers;
   }
 
   /// Asks the coordinator of a transaction, wherever it is.

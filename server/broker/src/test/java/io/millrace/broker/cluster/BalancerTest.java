@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.GrowingCluster;
+import io.millrace.broker.fixture.InProcessBroker;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
 import io.millrace.cluster.membership.InSyncCheck;
 import io.millrace.metadata.ClusterImage;
@@ -30,7 +31,7 @@ final class BalancerTest {
   private static final TopicPartition FIRST = new TopicPartition("a", 0);
 
   private static GrowingCluster with(String... setting) {
-    return new GrowingCluster(1, setting.length == 0 ? Map.of() : Map.of(setting[0], setting[1]));
+    return new GrowingCluster(1, InProcessBroker.settings(setting));
   }
 
   @Test
@@ -202,10 +203,12 @@ final class BalancerTest {
   }
 
   /// The load writes faster than the throttle allows, so only counting the backlog lets moves end.
+  /// Fetches are small, so that the first one cannot finish a move.
   @Test
   @Tag("slow")
   void movesAreThrottledCanBeCancelledAndEndUnderLoad() {
-    try (GrowingCluster test = with("balancer.throttled.rate", "1024")) {
+    try (GrowingCluster test =
+        with("balancer.throttled.rate", "1024", "replica.fetch.max.bytes", "4096")) {
       test.startLoad();
       test.simulation.runFor(A_WHILE);
       test.start(4);

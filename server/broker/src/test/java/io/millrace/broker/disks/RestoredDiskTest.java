@@ -3,9 +3,11 @@ package io.millrace.broker.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.Batches;
+import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.OneTopicCluster;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
+import io.millrace.client.admin.SettingsOf;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.LedPartition;
 import io.millrace.simulator.DiskBackup;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -211,6 +214,42 @@ final class RestoredDiskTest {
       young.nodes().forEach(Node::restart);
       simulation.runFor(Duration.ofSeconds(20));
       assertThat(young.nodes()).allMatch(Node::isServing);
+    }
+  }
+
+  @Test
+  void aSingleNodeRefusesItsMetadataFromABackup() {
+    try (ClusterFixture alone =
+        new ClusterFixture(1, 1, 0, List.of(DATA), Map.of(), SimulatedCluster.Seams.NONE)) {
+      Node node = alone.cluster.node(1);
+      Path metadata = DATA.resolve("__cluster_metadata-0");
+      alone.cluster.start(ClusterFixture.LIMIT);
+      alone.create("a", 1, 1, Map.of());
+      DiskBackup backup = node.host().disk().backUp(metadata);
+      alone.run(
+          client ->
+              client
+                  .admin()
+                  .settings()
+                  .change(SettingsOf.TOPIC, "a", Map.of("retention.ms", Optional.of("-1"))));
+      alone.run(client -> client.topic("a").send(null, "kept for ever"));
+      alone.pass(Duration.ofSeconds(2));
+      node.crash();
+      node.host().disk().restore(metadata, backup);
+
+      for (int start = 0; start < 5; start++) {
+        node.restart();
+        alone.await(() -> !node.host().isUp() || node.isServing());
+        assertThat(node.lastFailure()).contains("accept.older.metadata=true");
+        assertThat(node.isServing()).isFalse();
+      }
+
+      for (boolean accepts : List.of(true, false)) {
+        alone.cluster.set("accept.older.metadata", String.valueOf(accepts));
+        node.restart();
+        alone.await(node::isServing);
+        node.crash();
+      }
     }
   }
 }

@@ -485,6 +485,7 @@ final class ListenerSecurityTest {
                 List.of(new AlterConfigOp(new ConfigEntry(name, value), type))))
         .all()
         .get();
+    broker.awaitMetadata();
   }
 
   private static void assertRefused(String name, String value, String reason) {

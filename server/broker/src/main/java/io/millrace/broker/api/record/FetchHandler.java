@@ -2,6 +2,7 @@ package io.millrace.broker.api.record;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.host.StopSignal;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.Followers;
 import io.millrace.listeners.request.Reply;
@@ -39,6 +40,8 @@ import java.util.Optional;
 /// consumers to a replica in their rack (KIP-392); 12 detects divergence by the last fetched epoch
 /// (KIP-595); 13 names topics by id; 15 moves the replica id into a tag (KIP-903); 18 lets
 /// followers report their high watermark (KIP-1166).
+///
+/// Millrace's followers ask for a [FetchStream].
 public final class FetchHandler implements ApiHandler<FetchRequest> {
   /// The session epoch of a fetch that names all its partitions and asks for a new session. Higher
   /// epochs belong to incremental fetches, lower ones to fetches without a session.
@@ -56,6 +59,9 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
 
   /// The maximum wait, whatever the client asks for.
   private static final int MAX_WAIT_MS = 10 * 60 * 1000;
+
+  /// The maximum wait of a fetch that does not notice new records.
+  private static final int MAX_PAUSE_MS = 5000;
 
   private final FetchSessions sessions;
   private final Clock clock;
@@ -85,6 +91,9 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     boolean byTopicId = context.version() >= 13;
     Map<PartitionKey, FetchPosition> positions = positions(request, byTopicId);
     FetchReader reader = reader(request, context.version());
+    if (Followers.idOf(request) >= 0) {
+      context.caller().connection().reserveForNode();
+    }
     boolean incremental = request.sessionEpoch() > INITIAL_EPOCH;
     FetchSession session;
     if (incremental) {
@@ -104,11 +113,22 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
               ? sessions.create(byTopicId, reader, positions.keySet())
               : sessions.temporary(byTopicId, reader);
     }
-    session.update(positions, forgotten(request, byTopicId));
+    session.update(positions, forgotten(request, byTopicId), request.sessionEpoch());
     if (incremental && !sessions.admit(session)) {
       // The client starts over with a full fetch, which needs no session.
       return new Reply.Now(
           FetchResponse.builder().errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code()).build());
+    }
+    if (session.reader().isStream()) {
+      return incremental
+          ? new Reply.Silent()
+          : new Reply.Later(
+              new FetchStream(
+                  sessions,
+                  session,
+                  limits(request, context, true),
+                  Duration.ofMillis(Math.clamp(request.maxWaitMs(), 1, MAX_WAIT_MS)),
+                  clock));
     }
     Reply reply = fetch(session, request, context, incremental);
     return context.version() >= FIRST_VERSION_WITH_STORAGE_ERROR
@@ -135,31 +155,43 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         : data;
   }
 
+  private FetchLimits limits(FetchRequest request, RequestContext context, boolean onlyChanged) {
+    int mayHold =
+        Math.clamp(request.maxBytes(), 0, Math.min(maxBytes, context.usage().maxFetchBytes()));
+    return new FetchLimits(
+        IsolationLevel.forId(request.isolationLevel()),
+        Math.clamp(request.minBytes(), 0, Math.max(1, mayHold)),
+        mayHold,
+        onlyChanged,
+        context.version() >= FIRST_VERSION_WITH_EMPTY_BATCH);
+  }
+
   private Reply fetch(
       FetchSession session, FetchRequest request, RequestContext context, boolean incremental) {
     Usage usage = context.usage();
-    int mayHold = Math.clamp(request.maxBytes(), 0, Math.min(maxBytes, usage.maxFetchBytes()));
-    FetchLimits limits =
-        new FetchLimits(
-            IsolationLevel.forId(request.isolationLevel()),
-            Math.clamp(request.minBytes(), 0, Math.max(1, mayHold)),
-            mayHold,
-            incremental,
-            context.version() >= FIRST_VERSION_WITH_EMPTY_BATCH);
+    FetchLimits limits = limits(request, context, incremental);
     int waitMs = Math.clamp(request.maxWaitMs(), 0, MAX_WAIT_MS);
     boolean hasNothingToWaitFor = session.size() == 0;
     Optional<List<FetchedPartition>> answer = session.poll(limits);
     if (answer.isPresent()) {
       return new Reply.Now(finish(session, answer.get(), usage));
     }
+    Optional<Runnable> release =
+        session.id() == FetchSession.NO_SESSION ? sessions.tryHold(session) : Optional.of(() -> {});
+    if (release.isEmpty()) {
+      session.close();
+      return new Reply.Later(
+          new PausedFetch(clock, Duration.ofMillis(Math.min(waitMs, MAX_PAUSE_MS))));
+    }
     Deadline deadline = clock.deadlineIn(Duration.ofMillis(hasNothingToWaitFor ? 0 : waitMs));
-    return new Reply.Later(new WaitingFetch(session, limits, deadline, usage));
+    return new Reply.Later(new WaitingFetch(session, limits, deadline, usage, release.get()));
   }
 
   private static FetchReader reader(FetchRequest request, short version) {
     int replicaId = Followers.idOf(request);
     if (replicaId >= 0) {
-      return FetchReader.replica(replicaId, request.replicaState().replicaEpoch());
+      return FetchReader.replica(replicaId, request.replicaState().replicaEpoch())
+          .withStream(request.stream() > 0);
     }
     if (request.emptyBatches() > 0) {
       return FetchReader.MIRROR;
@@ -189,7 +221,8 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
                 partition.partitionMaxBytes(),
                 partition.currentLeaderEpoch(),
                 partition.lastFetchedEpoch(),
-                partition.logStartOffset()));
+                partition.logStartOffset(),
+                partition.windowBytes()));
       }
     }
     return positions;
@@ -220,10 +253,11 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     }
     // The session keeps the partitions in its queue, so the next fetch gets the same records.
     return response(
-        session.id(),
-        usage.takeFetched(bytes)
-            ? fetched
-            : fetched.stream().map(FetchHandler::withoutRecords).toList());
+            session.id(),
+            usage.takeFetched(bytes)
+                ? fetched
+                : fetched.stream().map(FetchHandler::withoutRecords).toList())
+        .build();
   }
 
   private static FetchedPartition withoutRecords(FetchedPartition fetched) {
@@ -239,7 +273,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         fetched.preferredReadReplica());
   }
 
-  private static FetchResponse response(int sessionId, List<FetchedPartition> fetched) {
+  static FetchResponse.Builder response(int sessionId, List<FetchedPartition> fetched) {
     List<FetchResponse.FetchableTopicResponse> topics = new ArrayList<>();
     for (int i = 0; i < fetched.size(); ) {
       PartitionKey first = fetched.get(i).key();
@@ -258,7 +292,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
               .partitions(partitions)
               .build());
     }
-    return FetchResponse.builder().sessionId(sessionId).responses(topics).build();
+    return FetchResponse.builder().sessionId(sessionId).responses(topics);
   }
 
   private static boolean isSameTopic(PartitionKey a, PartitionKey b) {
@@ -302,15 +336,45 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
     return aborted;
   }
 
+  /// A fetch for whose partitions there is no memory. It gets the empty response of a throttled
+  /// client, and finds its records at the next attempt.
+  private static final class PausedFetch implements Reply.Answer {
+    private final StopSignal abandoned;
+    private final Deadline deadline;
+
+    PausedFetch(Clock clock, Duration pause) {
+      this.abandoned = new StopSignal(clock);
+      this.deadline = clock.deadlineIn(pause);
+    }
+
+    @Override
+    public ApiMessage await() throws InterruptedException {
+      abandoned.await(deadline);
+      return FetchResponse.builder().throttleTimeMs(1).build();
+    }
+
+    @Override
+    public void abandon() {
+      abandoned.give();
+    }
+  }
+
   /// A fetch that waits for records.
   private static final class WaitingFetch implements Reply.Answer {
     private final FetchSession session;
     private final FetchLimits limits;
     private final Deadline deadline;
     private final Usage usage;
+    private final Runnable release;
     private volatile boolean abandoned;
 
-    WaitingFetch(FetchSession session, FetchLimits limits, Deadline deadline, Usage usage) {
+    WaitingFetch(
+        FetchSession session,
+        FetchLimits limits,
+        Deadline deadline,
+        Usage usage,
+        Runnable release) {
+      this.release = release;
       this.usage = usage;
       this.session = session;
       this.limits = limits;
@@ -319,12 +383,17 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
 
     @Override
     public ApiMessage await() throws InterruptedException {
-      return finish(session, session.await(limits, deadline, () -> abandoned), usage);
+      try {
+        return finish(session, session.await(limits, deadline, () -> abandoned), usage);
+      } finally {
+        release.run();
+      }
     }
 
     @Override
     public void abandon() {
       abandoned = true;
+      release.run();
       if (session.id() == FetchSession.NO_SESSION) {
         session.close();
       } else {

@@ -8,6 +8,7 @@ import io.millrace.cluster.topics.StateTopics;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.group.GroupMachine;
 import io.millrace.coordinator.transaction.TransactionMachine;
+import io.millrace.listeners.route.Guard;
 import io.millrace.listeners.route.Route;
 import java.util.List;
 
@@ -42,6 +43,7 @@ public final class TransactionRoutes {
         new Route<>(
             new WriteTxnMarkersHandler(transactions.ownMarkers()), MarkerGuard::writeMarkers),
         new Route<>(new DescribeTransactionsHandler(coordinator), TransactionGuards::describe),
-        new Route<>(new ListTransactionsHandler(coordinator), TransactionGuards::list));
+        new Route<>(new ListTransactionsHandler(coordinator), TransactionGuards::list),
+        new Route<>(new FindOpenTransactionsHandler(coordinator), Guard.nodesOnly()));
   }
 }

@@ -1,0 +1,99 @@
+package io.millrace.broker.disks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.fixture.ClusterFixture;
+import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.simulator.DiskBackup;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// A follower's disk goes back to a time before a key was deleted, whose tombstone is gone by now.
+@Tag("slow")
+final class RestoredCompactedLogTest {
+  private static final TopicPartition NAME = new TopicPartition("t", 0);
+
+  private final ClusterFixture site =
+      new ClusterFixture(5, "balancer.enable", "false", "log.cleaner.backoff.ms", "1000");
+
+  @AfterEach
+  void close() {
+    site.close();
+  }
+
+  private void send(String key, @Nullable String value) {
+    site.run(client -> client.topic(NAME.topic()).send(key, value));
+    site.pass(Duration.ofSeconds(10));
+  }
+
+  private List<String> keys() {
+    return site.ask(
+        client -> {
+          Set<String> keys = new TreeSet<>();
+          try (var records = client.topic(NAME.topic()).read().untilEnd()) {
+            records.forEach(each -> keys.add(each.key()));
+          }
+          return List.copyOf(keys);
+        });
+  }
+
+  private long brokerEpoch(SimulatedCluster.Node node) {
+    return site.cluster.image().broker(node.id()).orElseThrow().epoch();
+  }
+
+  /// @param millis when the node crashes, after the controller has registered it
+  @ParameterizedTest
+  @CsvSource({"0, false", "2, false", "10, false", "50, false", "5000, true"})
+  void theKeyStaysDeletedIfTheNodeCrashesBeforeItHasFollowed(int millis, boolean isLeaderAway) {
+    site.create(
+        NAME.topic(),
+        1,
+        2,
+        Map.of(
+            "cleanup.policy", "compact",
+            "segment.ms", "5000",
+            "delete.retention.ms", "1000",
+            "min.cleanable.dirty.ratio", "0"));
+    send("gone", "value");
+    SimulatedCluster.Node leader = site.leader(NAME.topic());
+    SimulatedCluster.Node node =
+        site.cluster.node(site.cluster.image().partition(NAME).orElseThrow().replicas().getLast());
+    DiskBackup backup = node.host().disk().backUp(ClusterFixture.DATA);
+    send("gone", null);
+    IntStream.range(0, 8).forEach(_ -> send("kept", "value"));
+    assertThat(keys()).containsExactly("kept");
+
+    long epoch = brokerEpoch(node);
+    node.crash();
+    if (isLeaderAway) {
+      site.await(() -> site.cluster.image().partition(NAME).orElseThrow().isr().size() == 1);
+      leader.crash();
+    }
+    node.host().disk().restore(ClusterFixture.DATA, backup);
+    node.restart();
+    site.await(() -> brokerEpoch(node) > epoch);
+    site.pass(Duration.ofMillis(millis));
+    node.crash();
+    node.restart();
+    if (isLeaderAway) {
+      leader.restart();
+    }
+    site.await(site.cluster::isWhole);
+
+    site.run(client -> client.admin().topics().lead(NAME, node.id()));
+    site.await(() -> site.leader(NAME.topic()) == node);
+    assertThat(keys()).containsExactly("kept");
+    assertThat(node.host().disk().content(ClusterFixture.DATA.resolve("millrace-rolled-back")))
+        .isEmpty();
+  }
+}
