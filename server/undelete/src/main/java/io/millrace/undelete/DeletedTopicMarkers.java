@@ -4,6 +4,7 @@ import io.millrace.broker.transactions.TransactionEndHook;
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.transaction.TransactionFollowUps;
+import io.millrace.coordinator.transaction.TransactionMarkers;
 import io.millrace.host.Clock;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Deletion;
@@ -27,6 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class DeletedTopicMarkers implements TransactionEndHook {
   /// How far the clocks of coordinator and controller may differ.
   private static final long CLOCK_SKEW_MS = Duration.ofMinutes(10).toMillis();
+
+  private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(1);
 
   private final ClusterMetadata metadata;
   private final TrashChannel controller;
@@ -62,7 +65,8 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
       List<TopicPartition> partitions,
       TransactionFollowUps.Ending ending,
       ClusterImage before,
-      List<ErrorCode> written)
+      List<ErrorCode> written,
+      TransactionMarkers markers)
       throws InterruptedException {
     if (metadata.committed().topics().trash().isEmpty()) {
       return written;
@@ -75,6 +79,9 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
       if (error == null) {
         error = note(topic, ending, before);
         noted.put(topic, error);
+      }
+      if (error == ErrorCode.NONE) {
+        error = writeToRenamed(partitions.get(i), ending, markers);
       }
       if (error != ErrorCode.NONE) {
         errors.set(i, error);
@@ -128,7 +135,51 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
       if (!outcome.isDone()) {
         return outcome.error();
       }
+      // Only an image with the outcome shows whether the topic has returned before it.
+      if (!metadata.awaitInForce(
+          now -> hasEnd(now, deletion.key(), marker.producerId()),
+          clock.deadlineIn(METADATA_TIMEOUT))) {
+        return ErrorCode.REQUEST_TIMED_OUT;
+      }
     }
     return ErrorCode.NONE;
+  }
+
+  private static boolean hasEnd(ClusterImage image, Deletion.Key key, long producerId) {
+    Deletion deletion = image.topics().trash().deletions().get(key);
+    return deletion == null || deletion.ends().containsKey(producerId);
+  }
+
+  /// Writes the marker to topics that are back under another name. Their leaders would do so too,
+  /// but the producer's next transaction could come first, and both would get its outcome.
+  private ErrorCode writeToRenamed(
+      TopicPartition partition, TransactionFollowUps.Ending ending, TransactionMarkers markers)
+      throws InterruptedException {
+    ClusterImage image = metadata.committed();
+    Machine.EndMarker marker = ending.marker();
+    var end =
+        new Deletion.End(marker.producerEpoch(), marker.isCommit(), ending.transactionVersion());
+    List<TopicPartition> renamed =
+        image.topics().trash().deletionsOf(partition.topic()).stream()
+            .filter(
+                each ->
+                    end.equals(each.ends().get(marker.producerId()))
+                        && !each.isUndoneIn(image)
+                        && !beganAfter(ending, each))
+            .flatMap(each -> image.topic(each.key().topicId()).stream())
+            .filter(
+                topic ->
+                    topic.partition(partition.partition()) != null
+                        && !image.mirrors().isMirrored(topic.id()))
+            .map(topic -> new TopicPartition(topic.name(), partition.partition()))
+            .distinct()
+            .toList();
+    return renamed.isEmpty()
+        ? ErrorCode.NONE
+        : markers.write(renamed, ending).stream()
+            .filter(
+                error -> error != ErrorCode.NONE && error != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+            .findFirst()
+            .orElse(ErrorCode.NONE);
   }
 }

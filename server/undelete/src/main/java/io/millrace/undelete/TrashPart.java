@@ -21,8 +21,7 @@ final class TrashPart implements Part {
     Node node = broker.node();
     ControllerLink link = broker.controller();
     TrashChannel channel = new TrashChannel(link.channel(), link.clock());
-    UndeletedTransactions transactions =
-        new UndeletedTransactions(link.metadata(), broker.transactions().lostMarkers());
+    UndeletedTransactions transactions = new UndeletedTransactions(link.metadata());
     broker.hooks().leadership().add(transactions);
     markers = new DeletedTopicMarkers(link.metadata(), channel, link.clock());
     broker.hooks().transactionEnds().add(markers);

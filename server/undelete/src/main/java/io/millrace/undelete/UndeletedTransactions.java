@@ -1,8 +1,6 @@
 package io.millrace.undelete;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.broker.replicas.PartitionListener;
-import io.millrace.broker.transactions.LostMarkers;
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.metadata.Deletion;
 import io.millrace.metadata.Trash;
@@ -11,7 +9,6 @@ import io.millrace.replication.LedPartition;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.ActiveProducer;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,23 +19,21 @@ import org.slf4j.LoggerFactory;
 /// the marker that its other partitions got ([Deletion]).
 ///
 /// A transaction without a recorded outcome is still ongoing, and is left to its coordinator.
-/// Should its marker never come, [LostMarkers] aborts it.
+/// Should its marker never come, [io.millrace.broker.transactions.HangingTransactions] aborts it.
 public final class UndeletedTransactions implements PartitionListener {
   private static final Logger LOG = LoggerFactory.getLogger(UndeletedTransactions.class);
 
   private final ClusterMetadata metadata;
-  private final LostMarkers lostMarkers;
 
-  public UndeletedTransactions(ClusterMetadata metadata, LostMarkers lostMarkers) {
+  public UndeletedTransactions(ClusterMetadata metadata) {
     this.metadata = metadata;
-    this.lostMarkers = lostMarkers;
   }
 
   /// Ends what can be ended in a partition before producers can use it, so that their next
   /// transactions stay apart.
   @Override
   public void beforeLeading(LedPartition partition) {
-    lostMarkers.watch(partition, finish(partition));
+    finish(partition);
     for (Deletion each : metadata.committed().topics().trash().deletionsOf(partition.topicId())) {
       if (!each.key().name().equals(partition.name().topic())) {
         partition.log().noteRenamed(each.key().returnEpoch());
@@ -46,16 +41,14 @@ public final class UndeletedTransactions implements PartitionListener {
     }
   }
 
-  /// Writes the markers whose outcomes are known. Returns the producers that are left.
-  @CanIgnoreReturnValue
-  public List<ActiveProducer> finish(LedPartition partition) {
+  /// Writes the markers whose outcomes are known.
+  public void finish(LedPartition partition) {
     Trash trash = metadata.committed().topics().trash();
     PartitionLog log = partition.log();
     if (trash.isEmpty() || partition.isMirrored() || log.firstUnstableOffset() == Long.MAX_VALUE) {
-      return List.of();
+      return;
     }
     List<Deletion> deletions = trash.deletionsOf(log.topicId());
-    List<ActiveProducer> left = new ArrayList<>();
     for (ActiveProducer producer :
         deletions.isEmpty() ? List.<ActiveProducer>of() : log.activeProducers()) {
       long start = producer.transactionStartOffset();
@@ -70,11 +63,8 @@ public final class UndeletedTransactions implements PartitionListener {
               .findFirst();
       if (end.isPresent()) {
         write(partition, producer, end.get());
-      } else if (!since.isEmpty()) {
-        left.add(producer);
       }
     }
-    return left;
   }
 
   private static void write(LedPartition partition, ActiveProducer producer, Deletion.End end) {

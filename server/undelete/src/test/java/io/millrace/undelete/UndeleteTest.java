@@ -252,7 +252,8 @@ final class UndeleteTest {
               assertThat(read(client, to)).isEqualTo(written);
               // The coordinator may hear of the undelete a moment later.
               scenario.await(
-                  "offsets", () -> !client.admin().groups().offsets("readers").isEmpty());
+                  "offsets",
+                  () -> client.admin().groups().offsets("readers").containsKey(partition));
               assertThat(client.admin().groups().offsets("readers"))
                   .isEqualTo(Map.of(partition, (long) written.size()));
             });
@@ -554,6 +555,40 @@ final class UndeleteTest {
             topics.undelete("a");
             assertThat(read(client, "a")).containsExactly("1", "2");
           });
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+  void theNextTransactionDoesNotDecideOneInARenamedTopic(boolean commits, boolean isOldProtocol) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            fill(client, "a", 3);
+            try (Transactions transactions = client.transactions("writer")) {
+              for (String topic : List.of("a", "b")) {
+                boolean isCommit = commits == topic.equals("a");
+                Transactions.Work work =
+                    transaction -> {
+                      transaction.send(client.topic(topic), "key", topic).join();
+                      if (topic.equals("a")) {
+                        topics.delete("a");
+                        topics.undelete("a", "b");
+                        client.topic("b").send("key", "plain");
+                      }
+                      if (!isCommit) {
+                        throw new IOException("aborted");
+                      }
+                    };
+                assertThat(catchThrowable(() -> transactions.run(work)) == null)
+                    .isEqualTo(isCommit);
+              }
+            }
+            scenario.sleep(Duration.ofSeconds(5));
+            assertThat(read(client, "b")).containsExactlyInAnyOrder("plain", commits ? "a" : "b");
+          },
+          isOldProtocol ? ProductClients.TRANSACTIONS_V1 : ProductClients.NEWEST);
     }
   }
 }

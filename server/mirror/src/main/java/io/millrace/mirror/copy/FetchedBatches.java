@@ -95,7 +95,7 @@ record FetchedBatches(ByteBuffer bytes, int lastEpoch, boolean hasGaps, boolean 
     if (batch.timestampType() == TimestampType.LOG_APPEND_TIME) {
       rest.logAppendTime(batch.maxTimestamp());
     }
-    try (RecordCursor record = batch.records(DecompressionLimit.UNLIMITED)) {
+    try (RecordCursor record = batch.records(DecompressionLimit.WITHIN_HEAP)) {
       while (record.next()) {
         List<RecordHeader> headers = new ArrayList<>();
         while (record.nextHeader()) {

@@ -82,7 +82,7 @@ public record BatchComparison(
     for (ByteBuffer bytes : batches) {
       BatchCursor batch = RecordBatches.over(bytes);
       batch.next();
-      try (RecordCursor record = batch.records(DecompressionLimit.UNLIMITED)) {
+      try (RecordCursor record = batch.records(DecompressionLimit.WITHIN_HEAP)) {
         while (record.next()) {
           List<Object> parts =
               new ArrayList<>(

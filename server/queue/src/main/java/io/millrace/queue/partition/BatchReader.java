@@ -2,16 +2,19 @@ package io.millrace.queue.partition;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.host.Lane;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.RecordCursor;
 import io.millrace.protocol.record.RecordScanner;
+import io.millrace.storage.log.Decompression;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -176,17 +179,28 @@ final class BatchReader {
       }
       BatchCursor found = read.orThrow().orElse(null);
       if (found != null && !found.isControl()) {
-        try (RecordScanner records = found.scan(DecompressionLimit.UNLIMITED)) {
-          while (records.next()) {
-            if (records.offset() >= next && wanted.contains(records.offset())) {
-              present.add(records.offset());
-            }
-          }
-        }
+        Set<Long> rest = wanted.tailSet(next);
+        present.addAll(laneOf(found).run(() -> offsetsIn(found, rest)));
       }
       next = wanted.higher(found == null ? next : found.lastOffset());
     }
     return new Presence(present, Long.MAX_VALUE);
+  }
+
+  private static List<Long> offsetsIn(BatchCursor batch, Set<Long> wanted) {
+    List<Long> offsets = new ArrayList<>();
+    try (RecordScanner records = batch.scan(DecompressionLimit.UNLIMITED)) {
+      while (records.next()) {
+        if (wanted.contains(records.offset())) {
+          offsets.add(records.offset());
+        }
+      }
+    }
+    return offsets;
+  }
+
+  private Lane laneOf(BatchCursor found) {
+    return Decompression.laneOf(found, log.home().host().tasks());
   }
 
   /// Returns the first bytes of a record's key; null if it has none, the log lacks the record, or

@@ -1,6 +1,7 @@
 package io.millrace.queue.partition;
 
 import io.millrace.coordinator.share.OffsetSet;
+import io.millrace.host.Lane;
 import io.millrace.protocol.QueueHeaders;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
@@ -8,6 +9,7 @@ import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordScanner;
 import io.millrace.queue.window.Found;
 import io.millrace.queue.window.QueuePolicy;
+import io.millrace.storage.file.OffsetRange;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,23 +46,28 @@ record BatchScan(List<Found> records, long end, long invalidTimeAt) {
   }
 
   /// Visits the offsets of a batch that have no record, because compaction has removed it.
-  static void forEachGap(BatchCursor batch, OffsetSet.Visitor visitor) {
-    if (batch.recordCount() >= batch.nextOffset() - batch.baseOffset()) {
-      return;
+  static void forEachGap(BatchCursor batch, Lane lane, OffsetSet.Visitor visitor) {
+    if (batch.recordCount() < batch.nextOffset() - batch.baseOffset()) {
+      lane.run(() -> gaps(batch)).forEach(gap -> visitor.visit(gap.from(), gap.to() - 1));
     }
+  }
+
+  private static List<OffsetRange> gaps(BatchCursor batch) {
+    List<OffsetRange> gaps = new ArrayList<>();
     long next = batch.baseOffset();
     try (RecordScanner scanner = batch.scan(DecompressionLimit.UNLIMITED)) {
       for (; scanner.next(); next = scanner.offset() + 1) {
         if (scanner.offset() > next) {
-          visitor.visit(next, scanner.offset() - 1);
+          gaps.add(new OffsetRange(next, scanner.offset()));
         }
       }
     } catch (InvalidBatchException e) {
-      return; // The consumer reports the batch.
+      return gaps; // The consumer reports the batch.
     }
     if (next <= batch.lastOffset()) {
-      visitor.visit(next, batch.lastOffset());
+      gaps.add(new OffsetRange(next, batch.nextOffset()));
     }
+    return gaps;
   }
 
   private static BatchScan scan(

@@ -2,6 +2,7 @@ package io.millrace.queue.partition;
 
 import io.millrace.coordinator.Now;
 import io.millrace.coordinator.group.context.Refusal;
+import io.millrace.host.Lane;
 import io.millrace.protocol.QueueHeaders;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.BatchCursor;
@@ -10,7 +11,9 @@ import io.millrace.protocol.record.RecordScanner;
 import io.millrace.queue.window.Acquired;
 import io.millrace.queue.window.Acquisition;
 import io.millrace.queue.window.QueueCounters;
+import io.millrace.queue.window.QueuePolicy;
 import io.millrace.queue.window.Window;
+import io.millrace.storage.log.Decompression;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
@@ -211,7 +214,7 @@ final class Dispenser {
 
     private void take(Window window, BatchCursor batch, long first) {
       // The batch may have been compacted since its records entered the window.
-      BatchScan.forEachGap(batch, window::dropMissing);
+      BatchScan.forEachGap(batch, laneOf(batch), window::dropMissing);
       if (add(batch, acquisition.take(first, batch.lastOffset()), batches)) {
         reader.keepBuffer();
       }
@@ -262,15 +265,20 @@ final class Dispenser {
         && !window.isStarved();
   }
 
+  private Lane laneOf(BatchCursor batch) {
+    return Decompression.laneOf(batch, log.home().host().tasks());
+  }
+
   private void admit(Window window, BatchCursor batch, boolean isAborted, Now now) {
     if (batch.isControl() || isAborted) {
       window.admit(List.of(), batch.nextOffset(), bytesPerRecord, now);
       return;
     }
-    BatchScan.forEachGap(batch, window::dropMissing);
+    BatchScan.forEachGap(batch, laneOf(batch), window::dropMissing);
+    long from = window.nextUnread();
+    QueuePolicy.Selection selection = window.policy().selection();
     BatchScan scan =
-        BatchScan.of(
-            batch, window.nextUnread(), window.policy().selection(), groupHash, now.wallMs());
+        laneOf(batch).run(() -> BatchScan.of(batch, from, selection, groupHash, now.wallMs()));
     if (scan.invalidTimeAt() >= 0 && !isInvalidTimeLogged) {
       isInvalidTimeLogged = true;
       LOG.warn(

@@ -1,6 +1,8 @@
 package io.millrace.registry.node;
 
 import io.millrace.host.Clock;
+import io.millrace.host.Host;
+import io.millrace.host.Tasks;
 import io.millrace.http.HttpError;
 import io.millrace.listeners.request.BatchCheck;
 import io.millrace.listeners.request.Notices;
@@ -34,6 +36,7 @@ public final class SchemaChecks implements BatchCheck {
   private final LazyRegistry registry;
   private final CommittedMetadata metadata;
   private final Clock clock;
+  private final Tasks tasks;
   private final Notices notices;
   private final ValidationMetrics metrics;
   private volatile Policies policies;
@@ -45,13 +48,14 @@ public final class SchemaChecks implements BatchCheck {
       RegistryTopic registryTopic,
       LazyRegistry registry,
       CommittedMetadata metadata,
-      Clock clock,
+      Host host,
       ValidationMetrics metrics) {
     this.metrics = metrics;
     this.registryTopic = registryTopic;
     this.registry = registry;
     this.metadata = metadata;
-    this.clock = clock;
+    this.clock = host.clock();
+    this.tasks = host.tasks();
     this.notices = new Notices(clock, LOG);
     this.policies = new Policies(metadata.committed(), new ConcurrentHashMap<>());
   }
@@ -98,13 +102,13 @@ public final class SchemaChecks implements BatchCheck {
       RegistryService service = registry.get();
       Catalog recent = service.recent().catalog();
       BatchValidator validator = new BatchValidator(policy, recent, service.parsed());
-      List<InvalidBatchException.BadRecord> bad = validator.badRecords(batches);
+      List<InvalidBatchException.BadRecord> bad = badRecords(validator, batches);
       if (validator.hasMissedSchema()) {
         // The schema may have been registered a moment ago, through another broker.
         Catalog current = service.current(clock.deadlineIn(PATIENCE)).catalog();
         if (current != recent) {
           validator = new BatchValidator(policy, current, service.parsed());
-          bad = validator.badRecords(batches);
+          bad = badRecords(validator, batches);
         }
       }
       records = validator.recordCount();
@@ -131,5 +135,10 @@ public final class SchemaChecks implements BatchCheck {
     } finally {
       metrics.note(policy.topic(), records, clock.nanos() - beginNanos, rejection);
     }
+  }
+
+  private List<InvalidBatchException.BadRecord> badRecords(
+      BatchValidator validator, ByteBuffer batches) {
+    return tasks.computations(batches.remaining()).run(() -> validator.badRecords(batches));
   }
 }

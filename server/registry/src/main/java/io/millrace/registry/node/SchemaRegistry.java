@@ -51,7 +51,8 @@ public final class SchemaRegistry implements Feature {
     broker
         .hooks()
         .batchChecks()
-        .add(new SchemaChecks(topic, registry, broker.metadata(), clock, validation));
+        .add(
+            new SchemaChecks(topic, registry, broker.metadata(), broker.node().host(), validation));
     UserPage page =
         (request, rights) ->
             registry.call(

@@ -4,7 +4,7 @@ import io.millrace.metadata.table.Position;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
-import io.millrace.storage.segment.EndMarker;
+import io.millrace.storage.segment.Placeholders;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ public final class GapFinder {
 
   /// Whether a batch may cover lost offsets, as the empty one at a log's lost end does.
   public static boolean isPlaceholder(BatchCursor batch) {
-    return batch.recordCount() == 0 || EndMarker.isReplacement(batch);
+    return Placeholders.isPlaceholder(batch.buffer(), batch.position());
   }
 
   private Position withGaps(Position position, BatchCursor batch, long from, long to)

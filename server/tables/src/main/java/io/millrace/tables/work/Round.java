@@ -255,7 +255,7 @@ final class Round implements Rows.Table {
               Math.max(MIN_ROW_BYTES, services.fileBytes()));
     }
     int epoch = batch.partitionLeaderEpoch();
-    try (RecordCursor record = batch.records(DecompressionLimit.UNLIMITED)) {
+    try (RecordCursor record = batch.records(DecompressionLimit.WITHIN_HEAP)) {
       while (record.next()) {
         if (record.offset() >= from && !position.contains(epoch, record.offset())) {
           @Nullable Object[] row = rows.of(partition, epoch, record);

@@ -61,6 +61,9 @@ record Turn(TableServices services, long provingTicket) {
         format().fork(services, table.get());
       } else if (topic.isPresent()) {
         format().create(services, topic.get());
+      } else {
+        // The topic is gone, and the workers have yet to see that image.
+        return SOON;
       }
       return Duration.ZERO;
     }

@@ -107,7 +107,9 @@ public final class Workers {
       // Only a new cluster can have no files of another history.
       provingTicket = ticket == 0 && image.tables().byId().isEmpty() ? 0 : ticket + 2;
     }
-    if (delta.changedConfigs().isEmpty() && delta.before().tables() == image.tables()) {
+    if (delta.changedConfigs().isEmpty()
+        && delta.deletedTopics().isEmpty()
+        && delta.before().tables() == image.tables()) {
       return;
     }
     SortedMap<Uuid, String> wanted = new TreeMap<>();

@@ -2,10 +2,12 @@ package io.millrace.tiering.extent;
 
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.EndedTransaction;
+import io.millrace.storage.segment.Placeholders;
 import io.millrace.tiering.bucket.ObjectWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,6 +31,7 @@ public final class ExtentWriter {
   private final ProducerStates producers;
   private final long baseOffset;
   private final long position;
+  private final Holes holes;
   private final List<ExtentIndex.Block> blocks = new ArrayList<>();
   private final List<ExtentIndex.Transaction> transactions = new ArrayList<>();
   private final CRC32C crc = new CRC32C();
@@ -42,7 +45,10 @@ public final class ExtentWriter {
   public record Written(Extent extent, ExtentIndex index) {}
 
   /// @param before the index of the preceding extent, if that has producers
-  public ExtentWriter(ObjectWriter object, long baseOffset, Optional<ExtentIndex> before) {
+  /// @param lost the offsets that the log has lost
+  public ExtentWriter(
+      ObjectWriter object, long baseOffset, Optional<ExtentIndex> before, List<OffsetRange> lost) {
+    this.holes = new Holes(lost);
     this.object = object;
     this.producers =
         before.map(ExtentIndex::producerStates).orElseGet(() -> new ProducerStates(MAX_PRODUCERS));
@@ -83,6 +89,12 @@ public final class ExtentWriter {
     long timestamp = BatchHeader.maxTimestamp(batches, at);
     firstTimestamp = firstTimestamp < 0 ? timestamp : firstTimestamp;
     blockTimestamp = Math.max(blockTimestamp, timestamp);
+    holes.noteGap(
+        nextOffset,
+        Placeholders.isPlaceholder(batches, at)
+            ? BatchHeader.lastOffset(batches, at) + 1
+            : BatchHeader.baseOffset(batches, at),
+        producers);
     nextOffset = BatchHeader.lastOffset(batches, at) + 1;
     bytes += size;
     EndedTransaction ended = producers.add(batches, at, 0);
@@ -118,6 +130,7 @@ public final class ExtentWriter {
   public Written finish(long endOffset, int lastEpoch, Predicate<ProducerState> isKept)
       throws IOException, InterruptedException {
     endBlock();
+    holes.noteGap(nextOffset, endOffset, producers);
     List<ProducerState> kept = producers.all().stream().filter(isKept).toList();
     ExtentIndex index =
         new ExtentIndex(
@@ -149,6 +162,7 @@ public final class ExtentWriter {
                     .min()
                     .orElse(-1))
             .hasProducers(!kept.isEmpty())
+            .holes(holes.all())
             .build();
     return new Written(extent, index);
   }

@@ -232,7 +232,8 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
           TimestampAndOffset found =
               BatchHeader.maxTimestamp(batches, at) < timestamp
                   ? null
-                  : TimeLookup.firstIn(batches.slice(at, size), timestamp, archive.start());
+                  : TimeLookup.firstIn(
+                      batches.slice(at, size), timestamp, archive.start(), downloads.tasks());
           if (found != null) {
             return Read.ready(Optional.of(found));
           }

@@ -3,6 +3,7 @@ package io.millrace.tiering.read;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
+import io.millrace.host.Tasks;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
@@ -30,6 +31,7 @@ public final class Downloads implements Closeable {
   private static final int AHEAD_EXTENTS = 8;
 
   private final Clock clock;
+  private final Tasks tasks;
   private final ExtentReader reader;
   private final Pace pace;
   private final int blocksPerRequest;
@@ -45,6 +47,7 @@ public final class Downloads implements Closeable {
             settings.cacheBytes() / 4,
             config.get().get(BrokerKeys.REMOTE_LOG_INDEX_FILE_CACHE_TOTAL_SIZE_BYTES));
     clock = host.clock();
+    tasks = host.tasks();
     reader = new ExtentReader(buckets);
     // Each request costs both sides CPU, but several readers have to fit into the cache.
     blocksPerRequest =
@@ -185,5 +188,9 @@ public final class Downloads implements Closeable {
   public void close() {
     indexes.close();
     blocks.close();
+  }
+
+  Tasks tasks() {
+    return tasks;
   }
 }

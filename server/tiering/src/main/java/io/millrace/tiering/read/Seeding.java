@@ -84,6 +84,12 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
   private boolean tryDownload(Replica replica, PartitionArchive archive) throws IOException {
     PartitionLog log = replica.log();
     long end = archive.restored().end();
+    // An archive also gives up its extents when the backup is turned off. That is no trim.
+    boolean hasRestoredExtents =
+        !archive.extents().isEmpty() && archive.extents().getFirst().baseOffset() < end;
+    if (!hasRestoredExtents && log.logEndOffset() > log.logStartOffset()) {
+      return true;
+    }
     if (log.logEndOffset() < Math.min(archive.start(), end)) {
       replica.resetTo(archive.start());
     }

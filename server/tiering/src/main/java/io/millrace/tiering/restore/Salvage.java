@@ -2,6 +2,7 @@ package io.millrace.tiering.restore;
 
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.metadata.record.PartitionArchiveRecord.Hole;
 import io.millrace.tiering.bucket.Inventory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -68,6 +69,9 @@ final class Salvage {
   /// Reports what is missing of the records up to an offset.
   void report(String partition, long end, String consequence) {
     for (Extent extent : original.extents()) {
+      extent.holes().stream()
+          .filter(hole -> hole.fromOffset() < end && hole.toOffset() > original.start())
+          .forEach(hole -> backup.findings().gap(describe(partition, hole)));
       String problem = problems.get(extent.baseOffset());
       String range = partition + ", " + original.describe(extent) + ": ";
       if (extent.baseOffset() <= end && extent.isSkipped()) {
@@ -76,5 +80,16 @@ final class Salvage {
         backup.findings().loss(range + problem + consequence);
       }
     }
+  }
+
+  private static String describe(String partition, Hole hole) {
+    String text =
+        "%s had lost records between offsets %d and %d before their upload"
+            .formatted(partition, hole.fromOffset(), hole.toOffset() - 1);
+    return hole.transactions().isEmpty()
+        ? text
+        : text
+            + ". The transactions that begin at offsets %s were open there: they may lack records, or have another outcome than in other partitions"
+                .formatted(hole.transactions());
   }
 }

@@ -86,14 +86,26 @@ record RewritePlanner(
     for (int first = 0; first < extents.size(); first++) {
       Extent extent = extents.get(first);
       if (extent.isSkipped() && mustLeaveObject(extent)) {
-        return Optional.of(
-            new Job(Job.Source.VERBATIM, extent.baseOffset(), extent.endOffset(), extent.bytes()));
+        return Optional.of(verbatim(extent));
       } else if (moves.test(extent)) {
         List<Extent> run = longestRun(target.log(), archive, first, moves);
         return Optional.of(rewrite(target.log(), archive, run, progress));
       }
     }
-    return Optional.empty();
+    // A purge does not wait for an operator to give up a damaged neighbour that the log cannot
+    // repair.
+    return extents.stream()
+        .filter(
+            each ->
+                toEmpty.contains(each.stored())
+                    && each.stored().seenOffset() < catalog.state().purgedOffset()
+                    && each.baseOffset() < target.log().startOffset())
+        .findFirst()
+        .map(RewritePlanner::verbatim);
+  }
+
+  private static Job verbatim(Extent extent) {
+    return new Job(Job.Source.VERBATIM, extent.baseOffset(), extent.endOffset(), extent.bytes());
   }
 
   private boolean isIntact(Extent extent) {

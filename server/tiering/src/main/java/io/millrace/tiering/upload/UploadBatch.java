@@ -6,6 +6,7 @@ import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
 import io.millrace.replication.LedPartition;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
@@ -101,7 +102,8 @@ final class UploadBatch implements AutoCloseable {
     boolean isAlone = job.bytes() >= Math.min(ALONE_BYTES, fullBytes / 2);
     Optional<ExtentIndex> before = indexBefore(led, job, archive);
     ObjectWriter object = isAlone ? newObject() : sharedObject();
-    ExtentWriter writer = new ExtentWriter(object, job.from(), before);
+    ExtentWriter writer =
+        new ExtentWriter(object, job.from(), before, lostOffsets(log, job, archive));
     long end = job.to();
     if (job.source() == Job.Source.STORE) {
       copyExtents(job, archive, writer);
@@ -135,6 +137,17 @@ final class UploadBatch implements AutoCloseable {
     if (isAlone) {
       finished.put(object, object.finish());
     }
+  }
+
+  /// A rewrite keeps the holes that another leader has found.
+  private static List<OffsetRange> lostOffsets(PartitionLog log, Job job, PartitionArchive archive)
+      throws IOException {
+    List<OffsetRange> lost = new ArrayList<>(log.damage().lostOffsets());
+    for (Extent each :
+        archive.extents().subList(archive.indexOf(job.from()), archive.indexOf(job.to()))) {
+      each.holes().forEach(hole -> lost.add(new OffsetRange(hole.fromOffset(), hole.toOffset())));
+    }
+    return lost;
   }
 
   /// The local log may not know where a transaction began, and aborted records would reappear.

@@ -141,6 +141,27 @@ final class RestoreLossesTest {
   }
 
   @Test
+  void aDamagedColdExtentOfALiveTopicDoesNotKeepAPurgedOneInTheStore() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      List<String> topics = List.of("live", "secret");
+      topics.forEach(topic -> site.create(topic, 1, 1, StoreCluster.TIERED));
+      site.awaitBackup();
+      site.run(
+          client -> topics.forEach(topic -> client.topic(topic).send("key", topic + " value")));
+      site.awaitCold("live");
+      String key = site.keysWith("live value").getFirst();
+      assertThat(site.keysWith("secret value")).containsExactly(key);
+      site.store.flipByte(
+          key, new String(site.store.read(key), StandardCharsets.ISO_8859_1).indexOf("live value"));
+
+      site.run(client -> client.admin().topics().purge("secret"));
+      site.pass(Duration.ofMinutes(22));
+
+      assertThat(site.keysWith("secret value")).isEmpty();
+    }
+  }
+
+  @Test
   void aLostAbortMarkerDoesNotCommitItsTransaction() {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create("plain", 1, 1, Map.of());

@@ -10,9 +10,12 @@ import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.RestoreClusterResponse;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.RecordBatches;
 import io.millrace.simulator.SimulatedDisk;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.segment.LogSegments;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -188,6 +191,47 @@ final class RestoreTruthTest {
   }
 
   @Test
+  void aTransactionWhoseMarkerWasLostBeforeItsUploadIsNamed() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create("plain", 1, 1, Map.of("backup.enable", "false"));
+      site.run(
+          client -> {
+            try (var transactions = client.transactions("id", Duration.ofMinutes(1))) {
+              for (String value : List.of("before", "named", "later")) {
+                transactions.run(each -> each.send(client.topic("plain"), "key", value).join());
+              }
+            }
+          });
+      pass(site, 3);
+      SimulatedCluster.Node node = site.leader("plain");
+      Path log = site.log(node, "plain").path();
+      node.kill();
+      SimulatedDisk disk = node.host().disk();
+      disk.files(Path.of("/")).stream()
+          .filter(file -> file.toString().matches(".*/millrace-(journal.*|checkpoint)"))
+          .forEach(file -> disk.tamper(file, Optional.empty()));
+      Path segment = log.resolve(LogNames.file(0, LogNames.LOG));
+      byte[] bytes = disk.content(segment).orElseThrow();
+      for (BatchCursor batch = RecordBatches.over(ByteBuffer.wrap(bytes)); batch.next(); ) {
+        if (batch.baseOffset() == 3) {
+          bytes[batch.position() + batch.sizeInBytes() - 1]++;
+        }
+      }
+      disk.tamper(segment, Optional.of(bytes));
+      node.restart();
+      site.set("plain", "backup.enable", "true");
+      pass(site, 10);
+      site.awaitBackup();
+      site.replace(1);
+
+      assertGap(
+          site.restore(-1),
+          "between offsets 3 and 3 before their upload. The transactions that begin at offsets [2]");
+      assertThat(site.read("plain")).contains("before", "later");
+    }
+  }
+
+  @Test
   void aTimeBeforeAnEarlierRestoreIsFoundInTheOlderArchive() {
     try (StoreCluster site = new StoreCluster(1)) {
       long untilMs = writeTen(site, Map.of());
@@ -287,6 +331,24 @@ final class RestoreTruthTest {
 
       site.awaitCold("plain");
       assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 10));
+    }
+  }
+
+  @Test
+  void restoredRecordsStayWhenTheirBackupIsTurnedOff() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      writeTen(site, COMPACTED);
+      site.replace(1);
+      assertThat(site.restore(-1).isPartial()).isFalse();
+      var restored = site.read("plain");
+      assertThat(restored).isNotEmpty();
+      for (String isEnabled : List.of("false", "true")) {
+        site.set("plain", "backup.enable", isEnabled);
+        pass(site, 30);
+        site.restart();
+        pass(site, 30);
+        assertThat(site.read("plain")).isEqualTo(restored);
+      }
     }
   }
 }
