@@ -23,6 +23,12 @@ export const browser = await chromium.launch({
     '--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'],
 });
 export const page = await browser.newPage({ locale: 'en-US', permissions: ['clipboard-read', 'clipboard-write'] });
+// Other tests share the processors, and a starved renderer can take longer than the default 30 s.
+page.setDefaultTimeout(150_000);
+const pending = new Set();
+page.on('request', (request) => pending.add(request));
+page.on('requestfinished', (request) => pending.delete(request));
+page.on('requestfailed', (request) => pending.delete(request));
 export const errors = [];
 export const questions = [];
 page.on('pageerror', (error) => errors.push(error.message));
@@ -30,6 +36,12 @@ page.on('console', (message) => message.type() === 'error' && errors.push(messag
 page.on('dialog', (dialog) => {
   questions.push(dialog.message());
   dialog.accept();
+});
+// A timeout names what was missing, but only the page shows why.
+process.once('uncaughtException', async (failure) => {
+  console.error('requests without a response:', [...pending].map((request) => request.url()));
+  console.error(failure, `\n${page.url()} shows:\n`, await page.locator('body').innerText({ timeout: 5000 }).catch(String));
+  process.exit(1);
 });
 export const button = (name) => page.getByRole('button', { name, exact: true }).click();
 export const link = (name) => page.getByRole('link', { name, exact: true }).first().click();

@@ -70,6 +70,7 @@ assert.match(await ask('copy?topic=orders&to=support-notes', 'POST'), /masked fo
 await find('orders');
 await tab('Clients');
 await row('Consumers', 'billing');
+await row('Consumers', 'support-replay');
 assert.deepEqual((await rowsOf('Consumers').getByRole('link').allTextContents()).sort(), ['billing', 'support-replay']);
 await row('Recent producers', 'checkoutapps127.0.0.1');
 await page.locator('section', { hasText: 'ACLs that apply' }).getByText('Your ACLs do not allow this').last().waitFor();

@@ -25,7 +25,7 @@ export const GROUP_COLUMNS = [
 ];
 
 /** Returns the groups that the brokers have told. If some are missing, it says so above `node`. */
-export const groupLines = (path, parameters, node) => all(path, parameters).catch((failure) => {
+const groupLines = (path, parameters, node) => all(path, parameters).catch((failure) => {
   if (!failure.rows?.length) {
     throw failure;
   }

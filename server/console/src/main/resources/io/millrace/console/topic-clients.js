@@ -1,9 +1,9 @@
 // The part of a topic page that shows who reads it, who writes to it, and who may.
 import { aclSection } from './acls.js';
-import { all } from './api.js';
+import { all, repeat } from './api.js';
 import { element, section } from './dom.js';
 import { ago, number, utc } from './format.js';
-import { GROUP_COLUMNS, groupLines } from './groups.js';
+import { GROUP_COLUMNS } from './groups.js';
 import { list } from './list.js';
 
 export function showClients(topic, parent) {
@@ -22,6 +22,21 @@ export function showClients(topic, parent) {
     sort: 'Last record',
     empty: 'None has written since the brokers started, or you may not read this topic.',
   });
+  const warning = element('div');
+  let isComplete = false;
+  const loadConsumers = async () => {
+    if (!isComplete) {
+      consumers.show(await all('consumers', { topic }));
+      warning.replaceChildren();
+      isComplete = true;
+    }
+  };
+  const showIncomplete = (failure) => {
+    warning.replaceChildren(element('p', { class: 'card warning', role: 'alert' }, failure.message));
+    if (failure.rows?.length) {
+      consumers.show(failure.rows);
+    }
+  };
   const note = element('p', { class: 'quiet' });
   const loadProducers = async () => {
     const found = await all('producers', { topic });
@@ -31,7 +46,7 @@ export function showClients(topic, parent) {
       .filter(Boolean).join(' ');
   };
   parent.replaceChildren(
-    section('Consumers', async () => consumers.show(await groupLines('consumers', { topic }, consumers.node)), consumers.node),
+    section('Consumers', () => repeat(loadConsumers, showIncomplete, 5000), warning, consumers.node),
     section('Recent producers', loadProducers, producers.node, note),
     aclSection({ topic }));
 }

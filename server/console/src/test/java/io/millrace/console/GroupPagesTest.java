@@ -128,4 +128,23 @@ final class GroupPagesTest {
       assertThat(new GroupLags(client).total("half").records()).isEqualTo(GroupLags.UNKNOWN);
     }
   }
+
+  @Test
+  void groupsWithoutACoordinatorAreAGap() throws Exception {
+    try (TestBroker cluster =
+        TestBroker.start(
+            2,
+            Map.of("offsets.topic.replication.factor", "1", "offsets.topic.num.partitions", "2"))) {
+      Client client = cluster.client();
+      client.topic("news").send("a", "b");
+      client.admin().groups().seek("readers", Map.of(new TopicPartition("news", 0), 0L));
+      cluster.kill(2);
+      while (Inventory.of(client).brokers().containsKey(2)) {
+        Thread.onSpinWait();
+      }
+
+      assertThat(GroupCensus.ofNames(Inventory.of(client)).gaps())
+          .anyMatch(gap -> gap.endsWith("of __consumer_offsets have no leader"));
+    }
+  }
 }

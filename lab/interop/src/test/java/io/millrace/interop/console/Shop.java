@@ -258,7 +258,8 @@ final class Shop implements AutoCloseable {
     checkout.flush();
     admin.admin().groups().seek("support-replay", positions(admin, 100));
     consume("shipping", "orders", 0, 2);
-    consume("billing", "orders", 500, 1);
+    // No faster than the old orders were placed, so that it stays hours behind in a slow run.
+    consume("billing", "orders", 3000, 1);
     consume("fraud-check", "payments", 1000, 1);
     Topic<String, String> payments = application("payment-gateway").topic("payments");
     Thread seller =

@@ -133,6 +133,19 @@ public final class ClusterOperations {
     return metadata(MetadataRequest.builder().topics(List.of()).build());
   }
 
+  /// The partitions of a topic that have no leader. Empty if the user may not describe it.
+  public List<Integer> leaderless(String topic) throws IOException {
+    var wanted = MetadataRequest.MetadataRequestTopic.builder().name(topic).build();
+    return metadata(
+            MetadataRequest.builder().topics(List.of(wanted)).allowAutoTopicCreation(false).build())
+        .topics()
+        .stream()
+        .flatMap(each -> each.partitions().stream())
+        .filter(each -> each.leaderId() < 0)
+        .map(each -> each.partitionIndex())
+        .toList();
+  }
+
   /// Whether ACLs may hide something from the user. Apache Kafka does not tell.
   public boolean isRestricted() throws IOException {
     return trySend(

@@ -1,13 +1,16 @@
 package io.millrace.ops.lag;
 
 import io.millrace.client.admin.GroupSummary;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.ops.cluster.Inventory;
 import io.millrace.ops.cluster.Seen;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,9 +63,25 @@ public record GroupCensus(List<Row> rows, List<String> gaps) {
 
   /// Returns the groups that read a topic, with their lag there.
   public static GroupCensus ofTopic(Inventory cluster, String topic) {
-    GroupCensus all = take(cluster, topic::equals, broker -> new GroupBatches(broker).all());
-    return new GroupCensus(
-        all.rows.stream().filter(row -> !row.topics.isEmpty()).toList(), all.gaps);
+    return take(cluster, topic::equals, broker -> new GroupBatches(broker).all()).readers();
+  }
+
+  /// Keeps the groups that read a topic. A group with unknown offsets may be one, so it is a gap.
+  GroupCensus readers() {
+    List<String> unknown =
+        rows.stream()
+            .filter(row -> row.topics.isEmpty() && !row.hasOffsets)
+            .map(row -> row.group.id())
+            .toList();
+    List<String> allGaps = new ArrayList<>(gaps);
+    if (!unknown.isEmpty()) {
+      allGaps.add(
+          "the offsets of group "
+              + unknown.getFirst()
+              + (unknown.size() > 1 ? " and " + (unknown.size() - 1) + " more" : "")
+              + " could not be fetched");
+    }
+    return new GroupCensus(rows.stream().filter(row -> !row.topics.isEmpty()).toList(), allGaps);
   }
 
   /// Returns the groups with their types and states only.
@@ -81,6 +100,7 @@ public record GroupCensus(List<Row> rows, List<String> gaps) {
       answer.known().orElse(List.of()).forEach(each -> groups.put(each.summary.id(), each));
       answer.problem().ifPresent(gaps::add);
     }
+    withoutCoordinator(cluster).ifPresent(gaps::add);
     Set<BulkBacklogs.Place> places = new HashSet<>();
     for (GroupBatches.Found group : groups.values()) {
       group.offsets.keySet().removeIf(partition -> !topics.test(partition.topic()));
@@ -94,6 +114,19 @@ public record GroupCensus(List<Row> rows, List<String> gaps) {
     Map<BulkBacklogs.Place, TopicLag> backlogs = BulkBacklogs.of(cluster, places);
     return new GroupCensus(
         groups.values().stream().map(group -> row(group, topics, backlogs)).toList(), gaps);
+  }
+
+  /// No broker lists the groups of a partition that has no leader.
+  private static Optional<String> withoutCoordinator(Inventory cluster) {
+    String topic = "__consumer_offsets";
+    try {
+      List<Integer> partitions = ClusterOperations.of(cluster.client()).leaderless(topic);
+      return partitions.isEmpty()
+          ? Optional.empty()
+          : Optional.of("partitions " + partitions + " of " + topic + " have no leader");
+    } catch (IOException e) {
+      return Optional.of("cannot describe " + topic + ": " + e.getMessage());
+    }
   }
 
   private static Row row(
