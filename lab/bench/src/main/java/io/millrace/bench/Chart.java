@@ -70,8 +70,9 @@ enum Chart {
         continue;
       }
       String end = shape.isEndToEnd() ? "read" : "acknowledged";
-      long megabytes = shape.producers().bytesPerSecond() / 1_000_000;
-      chart.addHeading(shape.id() + ": " + megabytes + " MB/s, until a record is " + end);
+      long bytes = shape.producers().bytesPerSecond();
+      String rate = bytes < 1_000_000 ? bytes / 1000 + " kB/s" : bytes / 1_000_000 + " MB/s";
+      chart.addHeading(shape.id() + ": " + rate + ", until a record is " + end);
       for (Percentile percentile : Percentile.values()) {
         chart.addGroup(percentile.label(), bars(results, shape.latency(percentile)));
       }

@@ -1,5 +1,6 @@
 package io.millrace.bench;
 
+import io.millrace.bench.load.AckStream;
 import io.millrace.bench.load.Clients;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeProcess;

@@ -66,6 +66,7 @@ final class CompareCommand implements Callable<Integer> {
     ZSTD,
     STEADY,
     PIPELINE,
+    TRICKLE,
     FAN_OUT,
     CATCH_UP,
     REPLICATED_SMALL_BATCHES;
@@ -140,7 +141,7 @@ final class CompareCommand implements Callable<Integer> {
       description =
           "Measured time per round of latency, commits and transactions, after half of it as"
               + " warm-up. Each workload lasts about half as long. Also the measured time of"
-              + " steady, pipeline and each half of moves. Default: ${DEFAULT-VALUE}.")
+              + " steady, pipeline, trickle and each half of moves. Default: ${DEFAULT-VALUE}.")
   private int latencySeconds = 30;
 
   @Option(
@@ -178,9 +179,10 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--shape-seconds",
       description =
-          "Measured time of each shape but steady and pipeline. Default: ${DEFAULT-VALUE}.")
+          "Measured time of each shape but steady, pipeline and trickle. Default: ${DEFAULT-VALUE}.")
   private int shapeSeconds = 8;
 
+  @Mixin private Deployment deployment = new Deployment();
   @Mixin private ChartOptions charts = new ChartOptions();
 
   @Option(
@@ -219,11 +221,13 @@ final class CompareCommand implements Callable<Integer> {
     }
     only = only.stream().flatMap(name -> name.members().stream()).toList();
     Optional<String> problem =
-        charts.problemWith(
-            only.stream()
-                .filter(PartName::isShape)
-                .map(name -> Shape.valueOf(name.name()))
-                .toList());
+        charts
+            .problemWith(
+                only.stream()
+                    .filter(PartName::isShape)
+                    .map(name -> Shape.valueOf(name.name()))
+                    .toList())
+            .or(() -> deployment.problem(only.stream().allMatch(PartName::isShape)));
     if (problem.isPresent()) {
       System.err.println(problem.get());
       return 2;
@@ -373,18 +377,21 @@ final class CompareCommand implements Callable<Integer> {
           ZSTD,
           STEADY,
           PIPELINE,
+          TRICKLE,
           FAN_OUT,
           CATCH_UP ->
-          alone(shapePart(name));
-      case REPLICATED_SMALL_BATCHES -> clustered(shapePart(name));
+          shapeJob(name, 1);
+      case REPLICATED_SMALL_BATCHES -> shapeJob(name, ClusterView.NODES);
       case SHAPES -> throw new IllegalArgumentException(name + " is a group of parts");
     };
   }
 
-  private ShapePart shapePart(PartName name) {
+  private Job shapeJob(PartName name, int minNodes) {
     Shape shape = Shape.valueOf(name.name());
     int seconds = shape.isForLatency() ? latencySeconds : shapeSeconds;
-    return new ShapePart(shape, Duration.ofSeconds(warmSeconds), Duration.ofSeconds(seconds));
+    var part = new ShapePart(shape, Duration.ofSeconds(warmSeconds), Duration.ofSeconds(seconds));
+    return (kind, folder, recorder) ->
+        deployment.run(part, minNodes, kind, checkoutOf(kind), folder, environment, recorder);
   }
 
   /// The brokers, rotated so that each round starts with a different one.
@@ -455,7 +462,7 @@ final class CompareCommand implements Callable<Integer> {
         """
         .formatted(
             repository.kafkaVersion(),
-            cloud ? load + "; " + SlowFsync.EFFECT : load,
+            load + deployment.describe() + (cloud ? "; " + SlowFsync.EFFECT : ""),
             rounds,
             Runtime.getRuntime().availableProcessors(),
             cpu,

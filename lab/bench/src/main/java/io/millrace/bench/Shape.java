@@ -17,6 +17,7 @@ enum Shape {
   ZSTD(12, new Producers(4, 3, 300, 300, 0, Compression.ZSTD), 0),
   STEADY(50, new Producers(50, 1, 1, 1000, 5000), 0),
   PIPELINE(100, new Producers(10, 10, 2, 1000, 1000), 1),
+  TRICKLE(6, new Producers(4, 1, 1, 1000, 500), 0),
   FAN_OUT(12, new Producers(4, 1, 16, 1000, 1500), 8),
   CATCH_UP(6, new Producers(4, 1, 64, 1000, 4000), 2),
   REPLICATED_SMALL_BATCHES(100, new Producers(8, 20, 5, 200, 0), 0);
@@ -58,7 +59,7 @@ enum Shape {
 
   /// Whether the shape is run for its latency, whose high percentiles need a longer run.
   boolean isForLatency() {
-    return this == STEADY || this == PIPELINE;
+    return this == STEADY || this == PIPELINE || this == TRICKLE;
   }
 
   /// Whether the latency ends at the reader instead of at the acknowledgement.

@@ -1,4 +1,5 @@
-/// Makes a local disk behave like the network volume of a cloud.
+/// Makes one machine behave like a cloud: its disk like a network volume, and its network like
+/// zones.
 @NullMarked
 package io.millrace.bench.cloud;
 

@@ -1,4 +1,4 @@
-/// Load generators. Each runs in a JVM of its own.
+/// Load generators. Most run in a JVM of their own.
 @NullMarked
 package io.millrace.bench.load;
 

@@ -1,6 +1,6 @@
 package io.millrace.bench.mirror;
 
-import io.millrace.bench.AckStream;
+import io.millrace.bench.load.AckStream;
 import io.millrace.bench.load.Clients;
 import io.millrace.bench.load.ProcessUsage;
 import io.millrace.bench.peer.KafkaPeer;

@@ -6,7 +6,6 @@ import io.millrace.protocol.MessageWriter;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.RequestHeader;
 import java.io.Closeable;
-import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,6 +15,8 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to a broker. It blocks while the load is set up. After [#register] it does not
@@ -41,6 +42,7 @@ final class Connection implements Closeable {
 
   private final InetSocketAddress broker;
   private final SocketChannel channel;
+  private final Wire wire;
   private ByteBuffer request = ByteBuffer.allocate(0);
   private ByteBuffer received = ByteBuffer.allocateDirect(INITIAL_BYTES);
   private @Nullable SelectionKey key;
@@ -48,13 +50,15 @@ final class Connection implements Closeable {
   private int requests;
   private int responses;
 
-  Connection(InetSocketAddress broker) throws IOException {
+  Connection(InetSocketAddress broker, Optional<SSLContext> tls) throws IOException {
     this.broker = broker;
     this.channel = SocketChannel.open();
     try {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       channel.socket().setSoTimeout((int) TIMEOUT.toMillis());
       channel.socket().connect(broker, (int) TIMEOUT.toMillis());
+      wire =
+          tls.isPresent() ? new TlsWire(channel, tls.get().createSSLEngine()) : new Wire(channel);
     } catch (IOException e) {
       channel.close();
       throw new IOException("cannot connect to " + broker + ": " + e.getMessage(), e);
@@ -79,15 +83,19 @@ final class Connection implements Closeable {
 
   /// Sends a request and waits for the body of its response. Only before [#register].
   MessageReader call(ApiKey api, short version, ApiMessage message) throws IOException {
-    channel.write(encode(api, version, message));
-    var in = new DataInputStream(channel.socket().getInputStream());
-    try {
-      byte[] response = new byte[checkedSize(in.readInt())];
-      in.readFully(response);
-      return new MessageReader(ByteBuffer.wrap(response).position(Integer.BYTES));
-    } catch (EOFException e) {
-      throw new IOException(broker + " closed the connection during " + api, e);
+    wire.write(encode(api, version, message));
+    int size = checkedSize(readFully(Integer.BYTES, api).getInt());
+    return new MessageReader(readFully(size, api).position(Integer.BYTES));
+  }
+
+  private ByteBuffer readFully(int size, ApiKey api) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(size);
+    while (bytes.hasRemaining()) {
+      if (!wire.read(bytes)) {
+        throw new IOException(broker + " closed the connection during " + api);
+      }
     }
+    return bytes.flip();
   }
 
   /// Ends the setup. The key's attachment is this connection.
@@ -101,7 +109,7 @@ final class Connection implements Closeable {
   }
 
   boolean isWriting() {
-    return request.hasRemaining();
+    return request.hasRemaining() || wire.hasUnsent();
   }
 
   int inFlight() {
@@ -123,20 +131,22 @@ final class Connection implements Closeable {
       write();
     }
     if (key.isReadable()) {
-      read(handler);
+      do {
+        read(handler);
+      } while (wire.hasUnread());
     }
     handler.onReady();
   }
 
   private void write() throws IOException {
-    channel.write(request);
+    wire.write(request);
     if (key != null) {
       key.interestOps(SelectionKey.OP_READ | (isWriting() ? SelectionKey.OP_WRITE : 0));
     }
   }
 
   private void read(Handler to) throws IOException {
-    if (channel.read(received) < 0) {
+    if (!wire.read(received)) {
       throw new EOFException(broker + " closed the connection; see its log");
     }
     int filled = received.position();

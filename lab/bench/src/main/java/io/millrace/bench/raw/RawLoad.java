@@ -9,8 +9,10 @@ import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 
 /// Producers and readers of one topic, all served by the calling thread and one selector. Add them,
 /// then run the load once. Any error in a response ends the run with an exception, but see
@@ -34,6 +36,7 @@ public final class RawLoad implements Closeable {
       Latencies toAcknowledgement,
       Latencies toReader) {}
 
+  private final Optional<SSLContext> tls;
   private final List<Leader> leaders;
   private final Selector selector;
   private final Tally tally = new Tally();
@@ -47,7 +50,13 @@ public final class RawLoad implements Closeable {
 
   /// Waits until the topic's leaders serve all its partitions.
   public RawLoad(String bootstrap, String topic) throws IOException {
-    this.leaders = Setup.leaders(bootstrap, topic);
+    this(bootstrap, Optional.empty(), topic);
+  }
+
+  /// The same with TLS, if a context is given.
+  public RawLoad(String bootstrap, Optional<SSLContext> tls, String topic) throws IOException {
+    this.tls = tls;
+    this.leaders = Setup.leaders(bootstrap, tls, topic);
     this.selector = Selector.open();
   }
 
@@ -85,7 +94,7 @@ public final class RawLoad implements Closeable {
 
   /// Connects a reader to the end of the topic in another cluster, whose copy must be complete.
   public void addReaderOfCopy(String bootstrap) throws IOException {
-    addReaders(1, Setup.leaders(bootstrap, leaders.getFirst().topic()), Setup.LATEST);
+    addReaders(1, Setup.leaders(bootstrap, tls, leaders.getFirst().topic()), Setup.LATEST);
   }
 
   private void addReaders(int count, List<Leader> nodes, long from) throws IOException {
@@ -101,7 +110,7 @@ public final class RawLoad implements Closeable {
   }
 
   private Connection connect(Leader leader) throws IOException {
-    var connection = new Connection(leader.address());
+    var connection = new Connection(leader.address(), tls);
     connections.add(connection);
     return connection;
   }

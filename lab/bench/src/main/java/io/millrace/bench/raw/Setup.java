@@ -18,7 +18,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLContext;
 
 /// The requests before a load starts. They are retried, because a broker leads new partitions and
 /// hands out producer ids only some time after it has started.
@@ -42,14 +44,15 @@ final class Setup {
   private Setup() {}
 
   /// Returns the leaders of a topic, once each of them serves its partitions.
-  static List<Leader> leaders(String bootstrap, String topic) throws IOException {
+  static List<Leader> leaders(String bootstrap, Optional<SSLContext> tls, String topic)
+      throws IOException {
     var first = Net.Endpoint.parse(bootstrap.split(",", -1)[0]);
-    try (var connection = new Connection(new InetSocketAddress(first.host(), first.port()))) {
+    try (var connection = new Connection(new InetSocketAddress(first.host(), first.port()), tls)) {
       return retried(
           () -> {
             List<Leader> leaders = metadata(connection, topic);
             for (Leader leader : leaders) {
-              try (var toLeader = new Connection(leader.address())) {
+              try (var toLeader = new Connection(leader.address(), tls)) {
                 offsets(toLeader, leader, LATEST);
               }
             }

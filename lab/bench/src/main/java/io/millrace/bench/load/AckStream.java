@@ -1,4 +1,4 @@
-package io.millrace.bench;
+package io.millrace.bench.load;
 
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class AckStream implements AutoCloseable {
 
   /// Disturbs the cluster, and waits for the first acknowledgement of a record that was sent after
   /// that. Returns how long that took.
-  Duration awaitAfter(Disturbance disturbance) throws Exception {
+  public Duration awaitAfter(Disturbance disturbance) throws Exception {
     acknowledgedAtNs.set(NOTHING);
     long startNs = System.nanoTime();
     disturbance.run();
@@ -98,7 +98,7 @@ public final class AckStream implements AutoCloseable {
   }
 
   /// A disturbance of the cluster.
-  interface Disturbance {
+  public interface Disturbance {
     void run() throws Exception;
   }
 
@@ -107,7 +107,7 @@ public final class AckStream implements AutoCloseable {
     return failures.get();
   }
 
-  String firstFailure() {
+  public String firstFailure() {
     return String.valueOf(firstFailure.get());
   }
 

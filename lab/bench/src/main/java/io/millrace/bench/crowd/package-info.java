@@ -1,0 +1,5 @@
+/// Heavy neighbours and scarce resources for real nodes.
+@NullMarked
+package io.millrace.bench.crowd;
+
+import org.jspecify.annotations.NullMarked;
