@@ -7,6 +7,7 @@ import io.millrace.config.BrokerConfig;
 import io.millrace.config.Listener;
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
+import io.millrace.host.jdk.FailureHandler;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.main.AllFeatures;
 import io.millrace.metadata.LaterRecordException;
@@ -58,7 +59,7 @@ final class ServerProcess {
   private ServerProcess(BrokerConfig config) {
     this.config = config;
     int backlog = config.settings().get(BrokerKeys.SOCKET_LISTEN_BACKLOG_SIZE);
-    this.host = new JdkHost(ServerProcess::taskFailed, backlog);
+    this.host = new JdkHost(new Failures(), backlog);
     this.broker =
         new BrokerServer(
             host,
@@ -117,6 +118,7 @@ final class ServerProcess {
             reason, config.settings().get(BrokerKeys.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE));
       }
       announce();
+      JdkHost.reserveThreads();
       loadCodecs();
     }
     new CountDownLatch(1).await(); // the hook ends the process
@@ -216,6 +218,18 @@ final class ServerProcess {
     }
   }
 
+  private static final class Failures implements FailureHandler {
+    @Override
+    public void taskFailed(String task, Throwable failure) {
+      ServerProcess.taskFailed(task, failure);
+    }
+
+    @Override
+    public void shortage(String message) {
+      LOG.warn("{}", message);
+    }
+  }
+
   /// For threads that are not tasks, such as those of the consensus engine.
   private static void threadFailed(Thread thread, Throwable failure) {
     if (failure instanceof VirtualMachineError || isOutOfHeap(failure)) {
@@ -230,6 +244,11 @@ final class ServerProcess {
     try {
       if (isOutOfHeap(failure)) {
         reportOutOfHeap();
+      } else if (failure instanceof OutOfMemoryError) {
+        LOG.error(
+            "Task {} lacks memory or a thread, and the process ends: {}. No data is harmed (docs/limits.md)",
+            task,
+            failure.getMessage());
       } else if (failure instanceof IOException || failure instanceof LaterRecordException) {
         LOG.error("Task {} cannot continue, and the process ends: {}", task, failure.getMessage());
         LOG.debug("The failure of task {}", task, failure);

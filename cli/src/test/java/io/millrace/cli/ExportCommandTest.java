@@ -165,7 +165,7 @@ final class ExportCommandTest {
     try (LogDirectory directory = LogDirectory.open(host, data, options)) {
       PartitionLog log = directory.openLog(FRUIT, ID, LogConfig.DEFAULTS);
       CountDownLatch flushed = new CountDownLatch(1);
-      log.setFlushListener(flushed::countDown);
+      log.setListener(_ -> flushed.countDown());
       append(log);
       flushed.await();
       try (Stream<Path> files = Files.walk(data)) {

@@ -70,6 +70,11 @@ public final class ChaosCommand implements Callable<Integer> {
   private boolean isOwnOnly;
 
   @Option(
+      names = "--crowd",
+      description = "Use TLS and 300 connections, and run heavy clients before the faults.")
+  private boolean hasCrowd;
+
+  @Option(
       names = "--tiering",
       description = {
         "Gives the nodes an object store in the run's directory, and tiers all topics. The run fails",
@@ -149,10 +154,14 @@ public final class ChaosCommand implements Callable<Integer> {
     System.setProperty("org.slf4j.simpleLogger.showDateTime", "true");
     System.setProperty("org.slf4j.simpleLogger.dateTimeFormat", "HH:mm:ss.SSS");
     System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "warn");
+    if (powerLosses > 0 && hasCrowd) {
+      say("--crowd cannot be combined with --power-losses: give one of them");
+      return 2;
+    }
     if (powerLosses > 0) {
       return losePower(settings);
     }
-    ChaosReport report = new ChaosRun(settings, isOwnOnly, this::say).run();
+    ChaosReport report = new ChaosRun(settings, isOwnOnly, hasCrowd, this::say).run();
     say(report.text());
     say(
         report.isClean()

@@ -1,5 +1,7 @@
 package io.millrace.chaos;
 
+import io.millrace.bench.crowd.Crowd;
+import io.millrace.bench.crowd.SystemFaults;
 import io.millrace.chaos.cluster.ChaosSettings;
 import io.millrace.chaos.cluster.Cluster;
 import io.millrace.chaos.cluster.Scenario;
@@ -26,6 +28,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,10 +43,12 @@ final class ChaosRun {
 
   private final ChaosSettings settings;
   private final boolean isOwnOnly;
+  private final boolean hasCrowd;
   private final Consumer<String> out;
 
   /// @param isOwnOnly whether to leave out Kafka's producers and consumers
-  ChaosRun(ChaosSettings settings, boolean isOwnOnly, Consumer<String> out) {
+  ChaosRun(ChaosSettings settings, boolean isOwnOnly, boolean hasCrowd, Consumer<String> out) {
+    this.hasCrowd = hasCrowd;
     this.settings = settings;
     this.isOwnOnly = isOwnOnly;
     this.out = out;
@@ -52,10 +57,11 @@ final class ChaosRun {
   ChaosReport run() throws Exception {
     long startNs = System.nanoTime();
     ChaosReport report;
-    try (Cluster cluster = new Cluster(settings)) {
+    try (Cluster cluster = new Cluster(settings, settings.brokers() > 1, hasCrowd);
+        Crowd crowd = new Crowd(cluster.nodes())) {
       Thread hook = new Thread(() -> closeQuietly(cluster), "chaos-end");
       Runtime.getRuntime().addShutdownHook(hook);
-      report = run(cluster, startNs);
+      report = run(cluster, crowd, startNs);
       Files.writeString(settings.directory().resolve("report.txt"), report.text());
       Runtime.getRuntime().removeShutdownHook(hook);
     }
@@ -73,11 +79,12 @@ final class ChaosRun {
     }
   }
 
-  private ChaosReport run(Cluster cluster, long startNs) throws Exception {
+  private ChaosReport run(Cluster cluster, Crowd crowd, long startNs) throws Exception {
     SplittableRandom random = new SplittableRandom(settings.seed());
     cluster.launch();
     cluster.awaitReady(READY);
-    Clients clients = new Clients(cluster.bootstrap());
+    Clients clients =
+        new Clients(cluster.bootstrap(), hasCrowd ? Crowd.clientSettings() : Map.of());
     Keys keys = new Keys();
     Session session = session(random.nextLong(), clients, keys);
     OwnClients own = new OwnClients(session);
@@ -95,6 +102,9 @@ final class ChaosRun {
     try (ClusterView view = new ClusterView(clients, settings.brokers())) {
       view.awaitBrokers(CAUGHT_UP);
       view.createTopics(settings);
+      if (hasCrowd) {
+        crowd.gather();
+      }
       Stage stage = new Stage(cluster, view, random.split());
       nemesis = new Nemesis(stage, session, possible, out);
       Workload workload = new Workload(session, isOwnOnly);
@@ -112,6 +122,9 @@ final class ChaosRun {
               ? Optional.of(new ColdReads(session, view))
               : Optional.empty();
       coldReads.ifPresent(reads -> reads.start(workload, random.split()));
+      if (hasCrowd) {
+        summaries.add(press(crowd, anomalies));
+      }
       nemesis.run(settings.duration());
       workload.stop();
       out.accept("final phase");
@@ -139,6 +152,17 @@ final class ChaosRun {
         summaries,
         (System.nanoTime() - startNs) / 1e9,
         anomalies);
+  }
+
+  /// No fault has been injected yet, so nothing explains a fenced broker. Returns a summary.
+  private String press(Crowd crowd, List<String> anomalies) throws Exception {
+    Duration longest = crowd.press(new SystemFaults(settings.directory()));
+    for (int id = 1; id <= settings.brokers(); id++) {
+      Files.readAllLines(settings.directory().resolve("node-" + id + ".log")).stream()
+          .filter(line -> line.contains(Crowd.FENCING))
+          .forEach(line -> anomalies.add("fenced without a fault: " + line));
+    }
+    return "crowd: a small producer waited up to " + longest.toMillis() + " ms";
   }
 
   private static Session session(long run, Clients clients, Keys keys) {

@@ -35,7 +35,7 @@ final class PowerLosses {
     SplittableRandom random = new SplittableRandom(settings.seed());
     MetadataChanges changes = new MetadataChanges(random.split(), settings.replicationFactor());
     List<String> wrong = new ArrayList<>();
-    try (Cluster cluster = new Cluster(settings, hasQuorum)) {
+    try (Cluster cluster = new Cluster(settings, hasQuorum, false)) {
       if (!cluster.hasFaultyDisks()) {
         throw new IOException(
             "power losses need root and loop devices, for file systems in images");

@@ -20,22 +20,23 @@ class ChaosRunTest {
   @Test
   @Timeout(600)
   void threeNodesSurviveKillsAndPauses() throws Exception {
-    check(false, false);
+    check(false, false, false);
   }
 
   @Test
   @Timeout(600)
-  void theyDoSoWithOnlyMillracesOwnClient() throws Exception {
-    check(true, false);
+  void theyDoSoWithMillracesOwnClientInACrowd() throws Exception {
+    assertThat(check(true, false, true).text()).contains("crowd: ");
   }
 
   @Test
   @Timeout(600)
   void theyDoSoWithTieredTopics() throws Exception {
-    assertThat(check(false, true).text()).containsPattern("tiering: [1-9]\\d* cold reads");
+    assertThat(check(false, true, false).text()).containsPattern("tiering: [1-9]\\d* cold reads");
   }
 
-  private static ChaosReport check(boolean isOwnOnly, boolean isTiered) throws Exception {
+  private static ChaosReport check(boolean isOwnOnly, boolean isTiered, boolean hasCrowd)
+      throws Exception {
     Repository repository = Repository.find();
     Path runs = Files.createDirectories(ChaosSettings.runs(repository));
     Path folder = Files.createTempDirectory(runs, "test-");
@@ -49,7 +50,7 @@ class ChaosRunTest {
             300,
             repository,
             folder);
-    ChaosReport report = new ChaosRun(settings, isOwnOnly, System.out::println).run();
+    ChaosReport report = new ChaosRun(settings, isOwnOnly, hasCrowd, System.out::println).run();
     assertThat(report.isClean()).as(report.text()).isTrue();
     assertThat(report.episodes()).isNotEmpty();
     assertThat(report.summaries())

@@ -1,5 +1,7 @@
 package io.millrace.chaos.cluster;
 
+import io.millrace.bench.crowd.Crowd;
+import io.millrace.bench.crowd.SystemFaults;
 import io.millrace.nodes.LocalCluster;
 import io.millrace.nodes.NodeAddress;
 import io.millrace.nodes.NodeLog;
@@ -18,22 +20,28 @@ public final class Cluster implements AutoCloseable {
 
   private final ChaosSettings settings;
   private final boolean hasQuorum;
+  private final Map<String, String> moreSettings;
+  private final Map<String, String> environment;
   private final Network network;
   private final Clocks clocks;
   private final List<Disk> disks = new ArrayList<>();
   private final LocalCluster processes;
+  private final Watchdog watchdog;
 
   /// Creates the network and the disks, without starting any node.
-  public Cluster(ChaosSettings settings) throws IOException, InterruptedException {
-    this(settings, settings.brokers() > 1);
-  }
-
+  ///
   /// @param hasQuorum false only for a single node that keeps the metadata without a quorum
-  public Cluster(ChaosSettings settings, boolean hasQuorum)
+  /// @param hasCrowd whether to prepare the nodes for a [Crowd]
+  public Cluster(ChaosSettings settings, boolean hasQuorum, boolean hasCrowd)
       throws IOException, InterruptedException {
     this.settings = settings;
     this.hasQuorum = hasQuorum;
     Files.createDirectories(settings.directory());
+    this.moreSettings = hasCrowd ? Crowd.nodeSettings() : Map.of();
+    this.environment =
+        hasCrowd
+            ? new SystemFaults(settings.directory()).install(HEAP, "")
+            : Map.of("MILLRACE_HEAP", HEAP);
     boolean faultyDisks =
         settings.scenarios().stream().anyMatch(Scenario::needsDisks)
             && Disk.imagesArePossible(settings.directory());
@@ -43,6 +51,13 @@ public final class Cluster implements AutoCloseable {
         NamespaceNetwork.probeSupport()
             ? NamespaceNetwork.create(settings.brokers())
             : new LoopbackNetwork(settings.brokers());
+    this.watchdog =
+        new Watchdog(
+            faultyDisks
+                ? network.nodes().stream()
+                    .map(node -> Disk.folder(settings.directory(), node.id()))
+                    .toList()
+                : List.of());
     List<NodeProcess> nodes = new ArrayList<>();
     for (NodeAddress address : network.nodes()) {
       int id = address.id();
@@ -66,6 +81,7 @@ public final class Cluster implements AutoCloseable {
       node.put("listeners", "PLAINTEXT://" + address.bootstrap());
     }
     node.putAll(settings.storage().nodeSettings(settings.store()));
+    node.putAll(moreSettings);
     // Lets share groups notice a dead consumer in seconds.
     node.put("group.share.min.heartbeat.interval.ms", "1000");
     node.put("group.share.min.session.timeout.ms", "1000");
@@ -73,7 +89,7 @@ public final class Cluster implements AutoCloseable {
     node.put("share.coordinator.state.topic.num.partitions", "3");
     node.put("share.coordinator.state.topic.prune.interval.ms", "5000");
     return NodeProgram.millrace(settings.repository().launcher(), disk.data(), node)
-        .within(network.prefix(address.id()), Map.of("MILLRACE_HEAP", HEAP));
+        .within(network.prefix(address.id()), watchdog.mark(environment));
   }
 
   public ChaosSettings settings() {
@@ -145,5 +161,6 @@ public final class Cluster implements AutoCloseable {
     for (Disk disk : disks) {
       disk.close();
     }
+    watchdog.close();
   }
 }

@@ -38,8 +38,12 @@ public final class Disk implements AutoCloseable {
     }
   }
 
+  static Path folder(Path directory, int node) {
+    return directory.resolve("node-" + node);
+  }
+
   static Disk image(Path directory, int node) throws IOException, InterruptedException {
-    Path mountPoint = directory.resolve("node-" + node);
+    Path mountPoint = folder(directory, node);
     Files.createDirectories(mountPoint);
     Disk disk = new Disk(mountPoint, directory.resolve("node-" + node + ".img"), true);
     disk.format("8G");
@@ -48,7 +52,7 @@ public final class Disk implements AutoCloseable {
   }
 
   static Disk plain(Path directory, int node) throws IOException {
-    Path path = directory.resolve("node-" + node);
+    Path path = folder(directory, node);
     Files.createDirectories(path);
     return new Disk(path, path, false);
   }

@@ -4,6 +4,7 @@ import io.millrace.client.Client;
 import io.millrace.client.ClientSettings;
 import io.millrace.client.Topic;
 import io.millrace.client.record.Format;
+import io.millrace.security.ClientSecurity;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,9 +17,13 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Creates clients whose settings make them detect faults quickly.
-public record Clients(String bootstrap) {
+public record Clients(String bootstrap, Map<String, String> security) {
+  public Clients(String bootstrap) {
+    this(bootstrap, Map.of());
+  }
+
   private Map<String, Object> common() {
-    Map<String, Object> config = new HashMap<>();
+    Map<String, Object> config = new HashMap<>(security);
     config.put("bootstrap.servers", bootstrap);
     config.put("reconnect.backoff.ms", 20);
     config.put("reconnect.backoff.max.ms", 200);
@@ -84,6 +89,7 @@ public record Clients(String bootstrap) {
   Client own(boolean committed) {
     return Client.connect(
         ClientSettings.of(bootstrap)
+            .security(ClientSecurity.of(security))
             .requestTimeout(Duration.ofSeconds(3))
             .deliveryTimeout(Duration.ofMinutes(1))
             .createTopics(false)

@@ -63,6 +63,8 @@ final class SmallHeapTest {
                 "--set",
                 "listeners=PLAINTEXT://" + BOOTSTRAP,
                 "--set",
+                "log.cleaner.backoff.ms=1000",
+                "--set",
                 "http.listeners=http://127.0.0.1:" + PORT)
             .redirectError(folder.resolve("log").toFile())
             .start();
@@ -155,6 +157,21 @@ final class SmallHeapTest {
       assertThat(atOnce(() -> send(record("checked", id, payload))))
           .allMatch(each -> each.contains("KiB of memory"));
     }
+  }
+
+  @Test
+  void compaction() throws Exception {
+    var huge = new ProducerRecord<>("keyed", 0, new byte[1], new byte[30_000_000]);
+    var small = new ProducerRecord<>("keyed", 0, new byte[1], new byte[1]);
+    assertThat(send(huge)).isEqualTo("stored");
+    WEB.post("/api/set?topic=keyed&name=segment.ms&value=1", "", CHANGE);
+    WEB.post("/api/set?topic=keyed&name=cleanup.policy&value=compact", "", CHANGE);
+    while (node.isAlive()
+        && !Files.readString(folder.resolve("log")).contains("is not compacted any more")) {
+      assertThat(send(small)).isEqualTo("stored");
+      Thread.sleep(500);
+    }
+    assertThat(send(huge)).contains("--heap");
   }
 
   @Test

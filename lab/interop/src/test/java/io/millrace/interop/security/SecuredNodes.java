@@ -41,6 +41,8 @@ public final class SecuredNodes implements AutoCloseable {
         "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
     settings.put("super.users", "User:admin;Group:admins");
     settings.put("delegation.token.secret.key", "secret");
+    // Other tests share the processors. A fenced broker would lose leaderships that tests expect.
+    settings.put("broker.session.timeout.ms", "30000");
     settings.putAll(more);
     // Kerberos needs host names.
     cluster =

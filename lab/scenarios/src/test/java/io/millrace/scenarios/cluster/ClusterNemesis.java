@@ -40,7 +40,7 @@ public final class ClusterNemesis {
   /// For full disks.
   private final SplittableRandom spaceRandom;
 
-  /// For faults in runs with corrupt data.
+  /// For corrupt data, and for what a power cut keeps.
   private final SplittableRandom damageRandom;
 
   private final List<String> clientHosts;
@@ -246,7 +246,7 @@ public final class ClusterNemesis {
       }
       case CRASH -> {
         if (host.isUp()) {
-          node.crash();
+          cutPower(node);
         }
       }
       case STOP -> node.stop();
@@ -361,12 +361,19 @@ public final class ClusterNemesis {
     node.host().disk().faults().fail(operation, cluster.directories().getLast());
   }
 
+  private void cutPower(Node node) {
+    if (damageRandom.nextBoolean()) {
+      node.host().disk().writeBackSome();
+    }
+    node.crash();
+  }
+
   private void allDown() {
     boolean losesPower = random.nextBoolean();
     for (Node node : cluster.nodes()) {
       if (node.host().isUp()) {
         if (losesPower) {
-          node.crash();
+          cutPower(node);
         } else {
           node.kill();
         }
@@ -374,15 +381,21 @@ public final class ClusterNemesis {
     }
   }
 
-  /// Repairs a disk that had errors before the node restarts: data that never reached the disk is
-  /// lost with the page cache.
+  /// Repairs a disk that had errors before the node restarts. A service manager starts only the
+  /// process, so the page cache usually still has what never reached the disk.
   private void restart(Node node) {
     notes.accept("start " + node.name());
     makeRoom(node);
     node.host().disk().faults().heal();
     if (brokenDisks.remove(node.id())) {
-      node.host().restart();
-      node.crash();
+      switch (random.nextInt(4)) {
+        case 0 -> {
+          node.host().restart();
+          node.crash();
+        }
+        case 1 -> node.host().disk().evict();
+        default -> {}
+      }
     }
     node.restart();
   }
@@ -406,7 +419,7 @@ public final class ClusterNemesis {
       node.host().disk().faults().slow(Duration.ZERO);
       makeRoom(node);
       if (brokenDisks.contains(node.id()) && node.host().isUp()) {
-        node.crash();
+        node.kill();
       }
       if (!node.host().isUp()) {
         restart(node);

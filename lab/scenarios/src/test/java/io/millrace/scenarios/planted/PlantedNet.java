@@ -6,6 +6,7 @@ import io.millrace.host.Net;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageReader;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.RequestHeader;
 import io.millrace.protocol.message.ResponseHeader;
 import java.io.IOException;
@@ -65,8 +66,8 @@ public final class PlantedNet implements Net {
     return real.connect(endpoint, deadline);
   }
 
-  /// A forwarded request that has no response yet.
-  private record Asked(ApiKey api, short version, ApiMessage request) {}
+  /// A forwarded request that has no response yet, or may get further ones.
+  private record Asked(ApiKey api, short version, ApiMessage request, boolean isStream) {}
 
   private final class Tapped extends FramedConnection {
     private final Map<Integer, Asked> asked = new HashMap<>();
@@ -85,8 +86,9 @@ public final class PlantedNet implements Net {
       MessageReader reader = reader(frame);
       RequestHeader header = RequestHeader.read(reader, api.requestHeaderVersion(version));
       ApiMessage request = api.readRequest(reader, version);
-      asked.put(header.correlationId(), new Asked(api, version, request));
       ApiMessage changed = messages.request(api, request);
+      boolean isStream = changed instanceof FetchRequest fetch && fetch.stream() > 0;
+      asked.put(header.correlationId(), new Asked(api, version, request, isStream));
       if (changed.equals(request)) {
         return frame;
       }
@@ -98,6 +100,9 @@ public final class PlantedNet implements Net {
       Asked question = asked.remove(frame.getInt(4));
       if (question == null) {
         return frame;
+      }
+      if (question.isStream) {
+        asked.put(frame.getInt(4), question);
       }
       ApiKey api = question.api;
       MessageReader reader = reader(frame);

@@ -1,13 +1,18 @@
 package io.millrace.scenarios.swarm;
 
+import io.millrace.broker.fixture.ReplicaBatches;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.client.Client;
 import io.millrace.client.internal.access.Machinery;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
+import io.millrace.replication.HostedPartition;
 import io.millrace.scenarios.oracle.Loss;
 import io.millrace.simulator.SimulatedDisk;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.segment.LogSegments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,11 +51,13 @@ final class DamageFeature implements Feature {
   @Override
   public List<Deed> deeds() {
     return List.of(
-        new Deed.Handwork("damage a file", () -> damage(false)),
-        new Deed.Handwork("crash and damage a file", () -> damage(true)));
+        new Deed.Handwork("damage a file", () -> damage(false, false)),
+        new Deed.Handwork("damage several batches", this::damageBatches),
+        new Deed.Handwork("crash and damage a file", () -> damage(true, false)),
+        new Deed.Handwork("break a sector", () -> damage(dice.percent(50), true)));
   }
 
-  private void damage(boolean crashes) {
+  private void damage(boolean crashes, boolean isUnreadable) {
     SimulatedCluster.Node node = world.site().cluster().node(1);
     // One fault at a time: a second one could hit the copy of what the first has hit.
     if (world.counts().containsKey("damaged file") || !node.isServing()) {
@@ -78,11 +85,60 @@ final class DamageFeature implements Feature {
     Path file = dice.pick(Objects.requireNonNull(byKind.get(dice.pick(kinds))));
     int position = dice.pick(usedPositions(disk.content(file).orElseThrow()));
     world.note(
-        "%sdamage byte %d of %s on %s"
-            .formatted(crashes ? "crash, and " : "", position, file, node.name()));
+        "%s%s byte %d of %s on %s"
+            .formatted(
+                crashes ? "crash, and " : "",
+                isUnreadable ? "break the sector at" : "damage",
+                position,
+                file,
+                node.name()));
     world.count("damaged file");
-    flip(disk, file, position);
-    damage = new Damage(node, node.host().deaths(), () -> flip(disk, file, position));
+    if (isUnreadable) {
+      world.count("bad sector");
+      disk.breakSector(file, position);
+    } else {
+      flip(disk, file, position);
+    }
+    Runnable undo =
+        isUnreadable
+            ? () -> disk.tamper(file, disk.content(file))
+            : () -> flip(disk, file, position);
+    damage = new Damage(node, node.host().deaths(), undo);
+  }
+
+  /// Damages a sealed segment with users' records, and reports that as the scrubber would. A random
+  /// byte seldom leads to a repair from another replica.
+  private void damageBatches() {
+    SimulatedCluster.Node node = world.site().cluster().node(1);
+    if (world.counts().containsKey("damaged file") || !node.isServing()) {
+      return;
+    }
+    List<PartitionLog> logs =
+        world.topics("").stream()
+            .flatMap(topic -> ReplicaBatches.find(node, new TopicPartition(topic, 0)).stream())
+            .map(HostedPartition::log)
+            .filter(log -> log.view().segments().count() > 1)
+            .toList();
+    dice.tryPick(logs).ifPresent(log -> damageBatches(node, log));
+  }
+
+  private void damageBatches(SimulatedCluster.Node node, PartitionLog log) {
+    LogSegments segments = log.view().segments();
+    long base = segments.get(dice.between(0, segments.count() - 2)).baseOffset();
+    Path file = log.path().resolve(LogNames.file(base, LogNames.LOG));
+    SimulatedDisk disk = node.host().disk();
+    int size = disk.content(file).map(bytes -> bytes.length).orElse(0);
+    if (size > 0) {
+      disk.setCapacity(1L << 40);
+      int first = dice.between(0, size - 1);
+      int count = dice.between(1, 8);
+      world.note(
+          "damage %d places from byte %d of %s on %s".formatted(count, first, file, node.name()));
+      world.count("damaged file");
+      world.count("damaged batches");
+      IntStream.range(0, count).forEach(index -> flip(disk, file, first + 100 * index));
+      node.host().tasks().start("report", () -> log.home().damages().add(log.partition(), base));
+    }
   }
 
   /// Most of a journal is zeros that nothing reads.

@@ -19,7 +19,8 @@ enum Features {
   NODES(100),
   WRITE_PATH(50),
   MIRROR(40),
-  TABLES(50);
+  TABLES(50),
+  DURABILITY(20);
 
   /// One seed in so many has all features. By chance, less than one in a hundred would.
   static final int ALL_EVERY = 5;
@@ -56,6 +57,7 @@ enum Features {
       case WRITE_PATH -> new WritePathFeature(world, dice);
       case MIRROR -> new MirrorFeature(world, dice);
       case TABLES -> new TablesFeature(world, dice);
+      case DURABILITY -> new DurabilityFeature(world, dice);
     };
   }
 }

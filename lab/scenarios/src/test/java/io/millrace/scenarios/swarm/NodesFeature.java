@@ -10,7 +10,10 @@ import io.millrace.protocol.BrokerMode;
 import io.millrace.scenarios.oracle.RestoreNotes;
 import io.millrace.scenarios.oracle.Rewind;
 import io.millrace.scenarios.oracle.TopicKind;
+import io.millrace.simulator.SimulatedDisk;
 import io.millrace.simulator.SimulatedHost;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +27,7 @@ final class NodesFeature implements Feature {
   private @Nullable Copy copy;
   private @Nullable Site beside;
   private boolean mayDrain;
+  private Runnable undoMove = () -> {};
 
   /// @param audits how many audits had passed when it was taken
   private record Copy(SimulatedCluster.Copy disks, long nanos, int audits) {}
@@ -40,6 +44,7 @@ final class NodesFeature implements Feature {
         new Deed.Command("move", this::move),
         new Deed.Command("drain", this::drain),
         new Deed.Handwork("stop in order", this::stopOne),
+        new Deed.Handwork("kill and move a log by hand", this::moveByHand),
         new Deed.Handwork("copy the disks", this::takeCopy),
         new Deed.Handwork("start a copy beside", this::startCopy),
         new Deed.Upheaval("put the disks back", this::putBack));
@@ -102,6 +107,47 @@ final class NodesFeature implements Feature {
     SimulatedCluster.Node node = dice.pick(world.site().cluster().nodes());
     world.note("stop " + node.name());
     node.stop();
+  }
+
+  /// A node that refuses to start gets the log back, as its message says.
+  private void moveByHand() {
+    SimulatedCluster cluster = world.site().cluster();
+    SimulatedCluster.Node node = dice.pick(cluster.nodes());
+    List<Path> disks = cluster.directories();
+    SimulatedDisk disk = node.host().disk();
+    List<Path> places =
+        disks.stream()
+            .map(each -> each.resolve("plain0-0"))
+            .sorted(Comparator.comparing(each -> disk.files(each).isEmpty()))
+            .toList();
+    if (world.counts().containsKey("moved by hand")
+        || !node.isServing()
+        || disk.files(places.getFirst()).isEmpty()
+        || !disk.files(places.getLast()).isEmpty()
+        || !cluster.isWhole()) {
+      return;
+    }
+    world.note("kill " + node.name() + ", and move " + places);
+    world.count("moved by hand");
+    node.kill();
+    disk.move(places.getFirst(), places.getLast());
+    int deaths = node.host().deaths();
+    undoMove =
+        () -> {
+          if (node.host().deaths() > deaths && node.lastFailure().contains("Move it back")) {
+            if (node.host().isUp()) {
+              node.kill();
+            }
+            world.count("moved back");
+            disk.move(places.getLast(), places.getFirst());
+            undoMove = () -> {};
+          }
+        };
+  }
+
+  @Override
+  public void attend() {
+    undoMove.run();
   }
 
   private int audits() {
@@ -188,6 +234,7 @@ final class NodesFeature implements Feature {
 
   @Override
   public void onRewind(Rewind rewind) {
+    undoMove = () -> {};
     endCopy();
     copy = null;
     mayDrain = world.site().shape().nodes() > 1;
