@@ -20,6 +20,9 @@ final class ResentDeleteTest {
         String topic = "t" + micros;
         test.simulation.runUntil(test.cluster::isWhole, ClusterFixture.LIMIT);
         test.create(topic, 1, 1, Map.of());
+        assertThat(test.cluster.image().topic(topic)).isPresent();
+        test.run(
+            (Client client) -> test.await(topic, () -> !client.admin().topics().list().isEmpty()));
         Tasks.Task delete =
             test.host
                 .tasks()
