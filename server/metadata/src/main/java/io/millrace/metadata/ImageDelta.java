@@ -104,8 +104,21 @@ public record ImageDelta(
         before,
         after,
         differing(before.topics().byName(), after.topics().byName()),
-        differing(before.brokers(), after.brokers()),
+        differingBrokers(before, after),
         differing(before.settings().byResource(), after.settings().byResource()));
+  }
+
+  private static SortedSet<Integer> differingBrokers(ClusterImage before, ClusterImage after) {
+    TreeSet<Integer> ids = new TreeSet<>(differing(before.brokers(), after.brokers()));
+    for (int id : after.brokers().keySet()) {
+      if (before
+          .nodes()
+          .storageOf(id)
+          .differsInImpairment(after.nodes().storageOf(id).directories())) {
+        ids.add(id);
+      }
+    }
+    return Collections.unmodifiableSortedSet(ids);
   }
 
   private static <K extends Comparable<K>, V> SortedSet<K> differing(
