@@ -26,6 +26,9 @@ public final class LogMove {
 
   private static final int PIECE_BYTES = 1 << 20;
 
+  /// The copy may have the value of a key, so the source keeps the tombstones that it has not read.
+  private static final String HOLD = "move";
+
   private final PartitionLog source;
   private final LogDirectory from;
   private final LogDirectory target;
@@ -43,6 +46,7 @@ public final class LogMove {
     this.copy = copy;
     this.truncations = source.truncations();
     copy.attach(source::remote);
+    source.reshaping().holds().put(HOLD, copy::logEndOffset);
   }
 
   /// Begins to move a log from directory `from` to `target`, with an empty copy.
@@ -149,6 +153,7 @@ public final class LogMove {
 
   /// Cancels the move. The log stays where it is.
   public void cancel() throws IOException {
+    source.reshaping().holds().remove(HOLD);
     target.futures().discard(source.partition());
   }
 }

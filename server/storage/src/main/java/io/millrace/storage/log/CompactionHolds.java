@@ -33,6 +33,10 @@ public final class CompactionHolds {
     holds.put(name, hold);
   }
 
+  public void remove(String name) {
+    holds.remove(name);
+  }
+
   public long tombstonesFrom() {
     return holds.values().stream().mapToLong(Hold::tombstonesFrom).min().orElse(NONE);
   }

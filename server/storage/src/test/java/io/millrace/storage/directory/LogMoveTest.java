@@ -19,6 +19,7 @@ import io.millrace.storage.Fixture;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.directory.LogDirectories.Home;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.AbortedTransaction;
 import java.io.IOException;
@@ -255,5 +256,17 @@ final class LogMoveTest {
     assertThat(directories.opened()).hasSize(1);
     assertThat(directories.homeOf(PARTITION, target))
         .isEqualTo(new Home.Elsewhere(LogDirectories.ABSENT));
+  }
+
+  @Test
+  void tombstonesStayUntilTheCopyHasThem() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    append(log, batch(5, 100, 1));
+    append(log, batch(5, 100, 1));
+    LogMove move = LogMove.begin(log, first, second);
+    assertThat(move.copy(1)).isPositive();
+    assertThat(log.reshaping().holds().tombstonesFrom()).isEqualTo(5);
+    move.cancel();
+    assertThat(log.reshaping().holds().tombstonesFrom()).isEqualTo(CompactionHolds.NONE);
   }
 }
