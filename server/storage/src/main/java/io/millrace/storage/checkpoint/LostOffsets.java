@@ -43,6 +43,18 @@ public final class LostOffsets {
     return ranges;
   }
 
+  /// Where the loss begins that has raised the log start offset; -1 if a deletion has raised it.
+  public static long beforeStart(Disk disk, Path directory, long startOffset) throws IOException {
+    if (startOffset == 0) {
+      return -1;
+    }
+    return read(disk, directory).orElse(List.of()).stream()
+        .filter(range -> range.from() < startOffset && startOffset <= range.to())
+        .mapToLong(OffsetRange::from)
+        .findFirst()
+        .orElse(-1);
+  }
+
   /// Adds ranges, durably.
   public static void add(Disk disk, Path directory, List<OffsetRange> lost) throws IOException {
     List<OffsetRange> all = new ArrayList<>(read(disk, directory).orElse(List.of()));

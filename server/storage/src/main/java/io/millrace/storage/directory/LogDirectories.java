@@ -102,6 +102,7 @@ public final class LogDirectories implements Closeable {
           openOther(host, path, same, paths).ifPresentOrElse(opened::add, () -> unopened.add(path));
         }
       }
+      requireDistinctIds(host, opened);
     } catch (IOException | RuntimeException e) {
       opened.remove(metadata);
       opened.add(metadata);
@@ -112,6 +113,24 @@ public final class LogDirectories implements Closeable {
     LogDirectories directories = new LogDirectories(metadata, opened, unopened);
     directories.endWithoutThem(host);
     return directories;
+  }
+
+  /// The metadata name a replica's directory by its id, so only one of two would be used.
+  private static void requireDistinctIds(Host host, List<LogDirectory> directories)
+      throws LogDirectoryException {
+    Map<Uuid, Path> paths = new HashMap<>();
+    for (LogDirectory directory : directories) {
+      Path other = paths.put(directory.directoryId(), directory.path());
+      if (other != null) {
+        throw new LogDirectoryException(
+            "%s and %s have the same directory.id, %s. In the meta.properties that is the copy, set directory.id=%s"
+                .formatted(
+                    other,
+                    directory.path(),
+                    directory.directoryId(),
+                    MetaProperties.randomId(host.entropy())));
+      }
+    }
   }
 
   private static Optional<LogDirectory> openOther(

@@ -230,7 +230,7 @@ final class LogLoader {
     boolean wasSwapping = SwapMark.isIn(disk, path);
     CheckpointedLog known = wasSwapping ? SwapMark.finish(disk, path, state) : state;
     if (isThere) {
-      RestoredSegments.restoreAll(disk, path, config);
+      startOffset = RestoredSegments.restoreAll(disk, path, config, startOffset);
     }
     boolean wasBeingCut = disk.exists(path.resolve(LogNames.BEING_TRUNCATED));
     if (wasBeingCut || wasSwapping) {
@@ -248,6 +248,9 @@ final class LogLoader {
                     trusted,
                     startOffset,
                     knownOffsets.reached().getOrDefault(partition, 0L),
+                    wasBeingCut || !moved.contains(partition)
+                        ? 0
+                        : moved.endOffset(partition, topicIdIn(path)),
                     trusted == null
                         ? SegmentTails.State.UNFORCED
                         : preparation.tails().take(trusted),
@@ -271,9 +274,13 @@ final class LogLoader {
   private long startWithoutCheckpoint(TopicPartition partition, Path path) throws IOException {
     long known =
         moved.contains(partition)
-            ? moved.startOffset(partition, PartitionMetadata.read(disk, path).orElse(Uuid.ZERO))
+            ? moved.startOffset(partition, topicIdIn(path))
             : knownOffsets.starts().getOrDefault(partition, 0L);
     return Math.max(known, StartOffset.read(disk, path));
+  }
+
+  private Uuid topicIdIn(Path path) throws IOException {
+    return PartitionMetadata.read(disk, path).orElse(Uuid.ZERO);
   }
 
   /// Called once a loaded log is part of the directory. If the log has a marker file, this writes a

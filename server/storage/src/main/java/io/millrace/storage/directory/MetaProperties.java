@@ -94,7 +94,7 @@ public record MetaProperties(int nodeId, String clusterId, Uuid directoryId) {
 
   /// A random id of type 4 whose text does not begin with a dash, which tools would mistake for an
   /// option.
-  private static Uuid randomId(Entropy entropy) {
+  static Uuid randomId(Entropy entropy) {
     while (true) {
       long high = (entropy.nextLong() & ~0xf000L) | 0x4000L;
       long low = (entropy.nextLong() & 0x3fff_ffff_ffff_ffffL) | 0x8000_0000_0000_0000L;

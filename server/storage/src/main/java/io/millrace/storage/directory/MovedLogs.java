@@ -17,14 +17,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// The logs that are in a directory, although the checkpoint of another one describes them. Usually
-/// an operator has moved them by hand. Such a log is read whole, and keeps its log start offset.
+/// an operator has moved them by hand. Such a log is read whole, and keeps its log start offset. If
+/// it ends too early, the copy was incomplete.
 final class MovedLogs {
   private final LogHome home;
   private final Path path;
   private final Checkpoints checkpoints;
   private final Map<TopicPartition, Origin> origins = new ConcurrentHashMap<>();
 
-  private record Origin(Checkpoints checkpoints, Uuid topicId, long startOffset) {}
+  private record Origin(Checkpoints checkpoints, Uuid topicId, long startOffset, long endOffset) {}
 
   MovedLogs(LogHome home, Path path) {
     this.home = home;
@@ -72,7 +73,8 @@ final class MovedLogs {
           new Origin(
               source,
               theirs.topicId(),
-              Math.max(theirs.offsets().start(), own == null ? 0 : own.offsets().start())));
+              Math.max(theirs.offsets().start(), own == null ? 0 : own.offsets().start()),
+              theirs.offsets().end()));
     }
   }
 
@@ -83,6 +85,11 @@ final class MovedLogs {
   long startOffset(TopicPartition partition, Uuid topicId) {
     Origin origin = origins.get(partition);
     return origin != null && origin.topicId.equals(topicId) ? origin.startOffset : 0;
+  }
+
+  long endOffset(TopicPartition partition, Uuid topicId) {
+    Origin origin = origins.get(partition);
+    return origin != null && origin.topicId.equals(topicId) ? origin.endOffset : 0;
   }
 
   /// Lets the earlier directory forget a log that is now open here.

@@ -74,6 +74,16 @@ public final class LogDamage {
     isUnresolved = true;
   }
 
+  /// Notes that the offsets from `end` on are copied from the leader, and so are no longer lost.
+  void forgetLostFrom(long end) throws IOException {
+    LostOffsets.truncateAt(disk, path, end);
+  }
+
+  /// See [LostOffsets#beforeStart].
+  public long lostBeforeStart() throws IOException {
+    return LostOffsets.beforeStart(disk, path, log.startOffset());
+  }
+
   /// Removes the mark, because this replica is no longer expected to have the missing records.
   public void accept() throws IOException {
     disk.delete(path.resolve(LogNames.BEGINNING_LOST));

@@ -635,6 +635,7 @@ public final class PartitionLog {
       // Epochs that began at the end of the log have no record here, and the leader may not know
       // them.
       guarded.change(state -> state.forgetEpochsFrom(offset));
+      damage().forgetLostFrom(offset);
     }
   }
 

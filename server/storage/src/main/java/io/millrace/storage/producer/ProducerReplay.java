@@ -42,10 +42,14 @@ public final class ProducerReplay {
     this.states = states;
   }
 
-  /// Reads the latest usable snapshot at or below `limit`, if there is one.
+  /// Reads the latest usable snapshot at or below `limit`, if there is one. One from before the
+  /// first segment may have a transaction open whose marker was deleted since.
   public ProducerReplay load(LogFiles files, long limit) throws IOException {
+    long least = segments.isEmpty() ? 0 : Math.min(limit, segments.getFirst().baseOffset());
     for (long offset : files.snapshots().reversed()) {
-      if (offset <= limit && ProducerSnapshot.read(disk, directory, offset, states, nowMs)) {
+      if (offset >= least
+          && offset <= limit
+          && ProducerSnapshot.read(disk, directory, offset, states, nowMs)) {
         snapshotOffset = offset;
         break;
       }

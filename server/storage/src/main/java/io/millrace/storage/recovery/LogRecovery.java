@@ -70,6 +70,7 @@ public final class LogRecovery {
   /// @param state the log in the last checkpoint; null if it is not there
   /// @param startOffset the offset below which the records are deleted
   /// @param reachedOffset without `state`: an offset that the log had reached
+  /// @param movedEnd without `state`: the end in the checkpoint of the directory that it came from
   /// @param tail the state of the last segment in `state`
   /// @param hasUntracedDeletions whether first segments in `state` may have been deleted without
   ///   leaving `.deleted` files
@@ -77,6 +78,7 @@ public final class LogRecovery {
       @Nullable CheckpointedLog state,
       long startOffset,
       long reachedOffset,
+      long movedEnd,
       SegmentTails.State tail,
       boolean hasUntracedDeletions) {}
 
@@ -161,6 +163,10 @@ public final class LogRecovery {
     } else {
       segments.open(files);
       findings.addJournalLoss(segments.endOffset());
+      if (known.movedEnd() > segments.endOffset()) {
+        findings.addDamage(RecoveryCase.SEGMENT_MISSING, segments.endOffset(), known.movedEnd());
+        findings.beginLoss();
+      }
       long next = nextOffset(files);
       if (next > segments.endOffset()) {
         findings.reserve(segments.endOffset(), next);
@@ -176,7 +182,7 @@ public final class LogRecovery {
     if (state != null) {
       reached = Math.max(reached, Math.max(state.offsets().end(), state.offsets().highWatermark()));
     } else {
-      reached = Math.max(reached, known.reachedOffset());
+      reached = Math.max(reached, Math.max(known.reachedOffset(), known.movedEnd()));
       reached = Math.max(reached, LeaderEpochs.lastStart(disk, directory));
     }
     boolean isExact = state != null && state.isExact();

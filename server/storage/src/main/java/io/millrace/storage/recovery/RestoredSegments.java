@@ -3,6 +3,7 @@ package io.millrace.storage.recovery;
 import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.CompactedOffset;
 import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.checkpoint.StartOffset;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
@@ -52,11 +53,15 @@ public final class RestoredSegments {
   }
 
   /// Merges all such files into a log. The log then has the mark [LogNames#BEING_TRUNCATED], so
-  /// that it is scanned in full.
-  public static void restoreAll(Disk disk, Path directory, LogConfig config) throws IOException {
+  /// that it is scanned in full. Returns the log start offset, which goes back if a loss had raised
+  /// it and the first records are restored.
+  public static long restoreAll(Disk disk, Path directory, LogConfig config, long startOffset)
+      throws IOException {
     if (!disk.exists(directory.resolve(LostOffsets.FILE))) {
-      return; // Nothing was lost, so the directory need not be listed.
+      return startOffset; // Nothing was lost, so the directory need not be listed.
     }
+    long lostFrom = LostOffsets.beforeStart(disk, directory, startOffset);
+    long start = startOffset;
     boolean isCompacted =
         config.retention().isCompacting() || CompactedOffset.read(disk, directory) > 0;
     for (String name : disk.list(directory)) {
@@ -66,20 +71,31 @@ public final class RestoredSegments {
             isCompacted
                 ? LostOffsets.read(disk, directory).orElse(List.of())
                 : List.of(new OffsetRange(0, Long.MAX_VALUE));
-        new RestoredSegments(disk, directory, wanted)
-            .restoreFile(directory.resolve(name), base, isCompacted);
+        for (OffsetRange restored :
+            new RestoredSegments(disk, directory, wanted)
+                .restoreFile(directory.resolve(name), base, isCompacted)) {
+          if (lostFrom >= 0 && restored.to() > lostFrom) {
+            start = Math.min(start, Math.max(lostFrom, restored.from()));
+          }
+        }
       }
     }
+    if (start < startOffset) {
+      StartOffset.write(disk, directory, start);
+    }
+    return start;
   }
 
-  private void restoreFile(Path restored, long base, boolean isCompacted) throws IOException {
+  /// Returns the offsets that the log has gained.
+  private List<OffsetRange> restoreFile(Path restored, long base, boolean isCompacted)
+      throws IOException {
     List<OffsetRange> offsets = new ArrayList<>();
     for (long target : targets(restored, base)) {
       offsets.addAll(merge(restored, base, target));
     }
     if (offsets.isEmpty()) {
       LOG.warn("{} has nothing that the log lacks, and is ignored", restored);
-      return;
+      return offsets;
     }
     LOG.warn(
         "restored offsets {} from {}{}",
@@ -90,6 +106,7 @@ public final class RestoredSegments {
             : "");
     disk.delete(restored);
     disk.forceDirectory(directory);
+    return offsets;
   }
 
   /// The segments for the offsets of a file. Compaction may have joined or split them differently.

@@ -13,6 +13,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.storage.FaultyDisk;
 import io.millrace.storage.Fixture;
 import io.millrace.storage.directory.LogDirectories.Home;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.health.LogDirectoryException;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.log.LogDirectoryOptions;
@@ -205,6 +206,34 @@ final class LogDirectoriesTest {
     }
     try (LogDirectories directories = open()) {
       assertThat(directories.cleanShutdownEpoch()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  void twoDirectoriesWithOneIdAreRefused() throws IOException {
+    open().close();
+    Files.write(
+        second.resolve("meta.properties"), Files.readAllBytes(first.resolve("meta.properties")));
+    assertThatThrownBy(this::open).hasMessageContaining("have the same directory.id");
+  }
+
+  @Test
+  void anIncompleteMoveByHandIsALoss() throws IOException {
+    String name = PARTITION.toString();
+    for (int i = 0; i < 2; i++) {
+      try (LogDirectories directories = open()) {
+        Fixture.append(openLog(directories.opened().getFirst()), Fixture.batch(5, 10, 0));
+      }
+      if (i == 0) {
+        Fixture.copy(first.resolve(name), root.resolve("copy"));
+      }
+    }
+    Files.move(first.resolve(name), root.resolve("removed"));
+    Files.move(root.resolve("copy"), second.resolve(name));
+    try (LogDirectories directories = open()) {
+      PartitionLog log = openLog(directories.opened().getLast());
+      assertThat(log.damage().isUnresolved()).isTrue();
+      assertThat(log.damage().lostOffsets()).containsExactly(new OffsetRange(5, 10));
     }
   }
 }

@@ -143,4 +143,77 @@ final class OperatorsFilesTest {
       assertThat(log.logEndOffset()).isGreaterThan(LogRecovery.MAX_SINCE_CHECKPOINT);
     }
   }
+
+  @Test
+  void aRestoredFirstSegmentIsServedAgainWithoutWhatWasDeleted() throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      append(directory, 9).followLogStartOffset(1);
+    }
+    Path backup = Files.move(Fixture.logFile(data, 0), copy.resolve("backup"));
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      log.damage().accept();
+      assertThat(log.logStartOffset()).isEqualTo(3);
+      assertThat(log.damage().lostBeforeStart()).isOne();
+    }
+    Files.move(backup, Fixture.file(data, 0, LogNames.LOG + LogNames.RESTORED));
+    for (int start = 0; start < 2; start++) {
+      try (LogDirectory directory = Fixture.open(data)) {
+        PartitionLog log = Fixture.openLog(directory, CONFIG);
+        assertThat(log.logStartOffset()).isOne();
+        assertThat(Fixture.readAll(log, 1, 10_000)).hasSize(8);
+        assertThat(log.damage().lostOffsets()).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void aLostEndIsForgottenWhenAFollowerCopiesItAgain() throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      append(directory, 9);
+    }
+    Files.delete(Fixture.logFile(data, 6));
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      assertThat(log.damage().lostOffsets()).isNotEmpty();
+      log.truncateTo(log.damage().lostFrom());
+      assertThat(log.damage().lostOffsets()).isEmpty();
+    }
+  }
+
+  @Test
+  void aSnapshotFromBeforeTheFirstSegmentOpensNoTransaction() throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      Fixture.appendInTransaction(log, 7, 0, 0, 1);
+      for (int i = 0; i < 10; i++) {
+        Fixture.append(log, batch(1, 300, i));
+        if (i == 4) {
+          Fixture.end(log, 7, 0, true);
+        }
+      }
+      log.flush();
+      log.noteCommitted(log.logEndOffset());
+      Fixture.copy(data, copy);
+      log.followLogStartOffset(log.view().segments().active().baseOffset());
+      log.reshaping().deleteExpired(0);
+    }
+    String oldest =
+        Fixture.names(copy).stream()
+            .filter(name -> name.endsWith(".snapshot"))
+            .sorted()
+            .findFirst()
+            .orElseThrow();
+    Path log = data.resolve(Fixture.PARTITION.toString());
+    for (String name : Fixture.names(data)) {
+      if (name.endsWith(".snapshot")) {
+        Files.delete(log.resolve(name));
+      }
+    }
+    Files.copy(copy.resolve(log.getFileName()).resolve(oldest), log.resolve(oldest));
+    try (LogDirectory directory = Fixture.open(data)) {
+      assertThat(Fixture.openLog(directory, CONFIG).activeProducers())
+          .noneMatch(producer -> producer.transactionStartOffset() >= 0);
+    }
+  }
 }
