@@ -31,7 +31,8 @@ public record FetchedPartition(
   /// The offsets of a partition that are reported to a client. They are -1 if an error leaves them
   /// unknown.
   ///
-  /// @param lost for a lagging follower, see [LeaderGaps#lostOffset]; otherwise -1
+  /// @param lost for a follower, see [LeaderGaps#lostOffset] and [LeaderGaps#lostBeforeStart];
+  ///   otherwise -1
   public record Offsets(long highWatermark, long lastStable, long logStart, long lost) {
     static final Offsets UNKNOWN = new Offsets(-1, -1, -1, -1);
 
@@ -85,6 +86,18 @@ public record FetchedPartition(
         RecordData.EMPTY,
         false,
         List.of(),
+        preferredReadReplica);
+  }
+
+  FetchedPartition withLost(long offset) {
+    return new FetchedPartition(
+        key,
+        error,
+        offsets.withLost(offset),
+        divergingEpoch,
+        records,
+        isCut,
+        aborted,
         preferredReadReplica);
   }
 

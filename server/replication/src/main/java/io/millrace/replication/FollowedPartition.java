@@ -69,6 +69,9 @@ public final class FollowedPartition implements HostedPartition {
   private int catchUpBytes = 32 << 10;
   private long lastLag = Long.MAX_VALUE;
 
+  @GuardedBy("lock")
+  private long keptBelow;
+
   /// Used by the receiving task only.
   private long lowestLag = Long.MAX_VALUE;
 
@@ -283,6 +286,7 @@ public final class FollowedPartition implements HostedPartition {
       throws IOException {
     ErrorCode error = ErrorCode.forCode(answer.errorCode());
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
+      keepWhatLeaderLost(answer);
       return reset(answer.logStartOffset());
     }
     if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
@@ -297,6 +301,7 @@ public final class FollowedPartition implements HostedPartition {
       return truncate(diverging.epoch(), diverging.endOffset());
     }
     leaderHighWatermark = answer.highWatermark();
+    keepWhatLeaderLost(answer);
     RemoteLog remote = skippable(answer.logStartOffset());
     boolean keepsOlderRecords = remote != null && !mayDivergeBelow(answer.logStartOffset());
     if (remote != null && (!keepsOlderRecords || skipsLocalRecords(remote))) {
@@ -320,6 +325,30 @@ public final class FollowedPartition implements HostedPartition {
     }
     replica.raise(Math.min(answer.highWatermark(), log.logEndOffset()));
     return isAdmitted ? Progress.CONTINUE : Progress.RETRY;
+  }
+
+  /// The log is about to start where the leader's does. If a loss has raised that offset, these may
+  /// be the last copies of the records.
+  @GuardedBy("lock")
+  private void keepWhatLeaderLost(FetchResponse.PartitionData answer) throws IOException {
+    long start = answer.logStartOffset();
+    long from = Math.max(answer.lostOffset(), log.logStartOffset());
+    if (answer.lostOffset() < 0
+        || from >= Math.min(start, log.logEndOffset())
+        || keptBelow >= start) {
+      return;
+    }
+    Optional<Path> kept = log.reshaping().keepBelow(start);
+    keptBelow = start;
+    if (kept.isPresent()) {
+      LOG.warn(
+          "{} has offsets {} to {}, which its leader, broker {}, has lost. They are no longer served, and are kept in {}. To restore them, see docs/durability.md#damaged-data",
+          name(),
+          from,
+          Math.min(start, log.logEndOffset()) - 1,
+          leader,
+          kept.get());
+    }
   }
 
   @GuardedBy("lock")
@@ -458,9 +487,9 @@ public final class FollowedPartition implements HostedPartition {
       return refuse(target);
     }
     // The source of a mirror still has the uncommitted records.
-    long keptBelow = isMirrored() ? replica.highWatermark() : log.logEndOffset();
+    long keptEnd = isMirrored() ? replica.highWatermark() : log.logEndOffset();
     Optional<Path> kept =
-        target < keptBelow && !isBeforeElection ? log.keepAside(target) : Optional.empty();
+        target < keptEnd && !isBeforeElection ? log.keepAside(target) : Optional.empty();
     if (kept.isPresent()) {
       LOG.warn(
           "{} has offsets {} to {}, which its new leader, broker {}, lacks. They are truncated, and"

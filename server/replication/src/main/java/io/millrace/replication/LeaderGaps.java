@@ -5,6 +5,7 @@ import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.segment.EndMarker;
 import java.io.IOException;
@@ -40,6 +41,15 @@ final class LeaderGaps {
         .mapToLong(range -> Math.max(range.from(), fetchOffset))
         .min()
         .orElse(-1);
+  }
+
+  /// The first lost offset if a loss has raised the leader's log start offset, or -1. A follower
+  /// then keeps its copies. The store has the earlier records of a tiered log.
+  static long lostBeforeStart(PartitionLog leader) throws IOException {
+    RemoteLog remote = leader.remote();
+    return remote != null && remote.endOffset() >= leader.logStartOffset()
+        ? -1
+        : leader.damage().lostBeforeStart();
   }
 
   /// Returns where to truncate the log instead of appending a response. A replica that has all

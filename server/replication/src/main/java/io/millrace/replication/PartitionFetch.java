@@ -302,7 +302,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     }
     if (divergence.isEmpty()) {
       if (isOutOfRange(led)) {
-        return outOfRange(led);
+        return outOfRange(led).withLost(LeaderGaps.lostBeforeStart(led.log()));
       }
       ErrorCode error = isUnreported ? report(led) : ErrorCode.NONE;
       if (error != ErrorCode.NONE) {
@@ -395,6 +395,9 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       // The client's epoch is unknown here, so the point of divergence cannot be determined.
       return outOfRange(current);
     }
+    if (session.reader().isReplica() && offsets.logStart() != told.logStart()) {
+      offsets = offsets.withLost(LeaderGaps.lostBeforeStart(current.log()));
+    }
     boolean isCommittedOnly =
         limits.isolation() == IsolationLevel.READ_COMMITTED && !session.reader().isReplica();
     long end = isCommittedOnly ? offsets.lastStable() : offsets.highWatermark();
@@ -409,7 +412,9 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       }
       return idle;
     }
-    if (session.reader().isReplica() && position.fetchOffset() < offsets.highWatermark()) {
+    if (session.reader().isReplica()
+        && offsets.lost() < 0
+        && position.fetchOffset() < offsets.highWatermark()) {
       offsets = offsets.withLost(LeaderGaps.lostOffset(current.log(), position.fetchOffset()));
     }
     Read<Content> read =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.ClusterHistory;
+import io.millrace.broker.fixture.OneTopicCluster;
 import io.millrace.broker.fixture.ProductClients;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
@@ -279,5 +280,35 @@ class DamagedReplicaTest {
     simulation.runFor(Duration.ofSeconds(5));
     assertThat(away.host().disk().exists(REPLICA)).isFalse();
     assertAllHaveEverything();
+  }
+
+  /// The leader was the last in sync, so it leads again. The others have the only copies.
+  @ParameterizedTest
+  @EnumSource(names = {"FIRST_SEGMENT_GONE", "EVERYTHING_GONE"})
+  void followersKeepTheFirstRecordsThatTheirLeaderHasLost(Damage damage) {
+    try (OneTopicCluster test =
+        new OneTopicCluster(3, List.of(DATA), Map.of("log.roll.ms", "1000"))) {
+      test.write();
+      test.pass(Duration.ofSeconds(10));
+      Node damaged = test.leader();
+      List<Node> others = test.followers();
+      for (Node other : others) {
+        other.stop();
+        test.await(() -> !other.host().isUp() && !test.partition().isr().contains(other.id()));
+        test.write();
+      }
+      damaged.stop();
+      test.await(() -> !damaged.host().isUp());
+      damaged.host().restart();
+      test.simulation.run(damaged.host(), "damage", () -> damage(damaged.host().disk(), damage));
+      damaged.start();
+      others.forEach(Node::restart);
+      test.await(test.cluster::isWhole);
+
+      for (Node other : others) {
+        assertThat(other.host().disk().files(DATA))
+            .anyMatch(file -> file.toString().endsWith("-truncated/00000000000000000000.log"));
+      }
+    }
   }
 }

@@ -13,6 +13,7 @@ import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -218,6 +219,23 @@ public final class LogReshaping {
       CompactedOffset.write(home.host().disk(), path, offset);
     } catch (DiskFullException e) {
       LOG.debug("no space to store the compacted offset of {}: the next start reads more", path, e);
+    }
+  }
+
+  /// Keeps the segments with records below `offset` beside the log ([TruncatedRecords]). Returns
+  /// their directory; empty if there are none.
+  public Optional<Path> keepBelow(long offset) throws IOException {
+    lock.lock();
+    try {
+      List<Segment> below =
+          guarded.write(LogState::segments).toList().stream()
+              .filter(segment -> segment.baseOffset() < offset && segment.sizeInBytes() > 0)
+              .toList();
+      return below.isEmpty()
+          ? Optional.empty()
+          : Optional.of(home.truncated().keepWhole(partition, below));
+    } finally {
+      lock.unlock();
     }
   }
 

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 /// distinguish that from a leader that has silently lost records, so it destroys nothing.
 ///
 /// Each truncation gets a directory `<topic>-<partition>.<time and a random number>-truncated` with
-/// one segment file, which `millrace log dump` and Kafka's tools read. It is removed with its
+/// segment files, which `millrace log dump` and Kafka's tools read. It is removed with its
 /// partition, after the retention time of its topic, or after [#MAX_AGE].
 public final class TruncatedRecords {
   static final Duration MAX_AGE = Duration.ofDays(30);
@@ -58,15 +58,8 @@ public final class TruncatedRecords {
     if (segments.stream().mapToLong(Segment::sizeInBytes).sum() <= position) {
       return Optional.empty();
     }
-    String name =
-        LogNames.departing(
-            partition,
-            host.clock().wallMs(),
-            host.entropy().nextLong(),
-            LogNames.TRUNCATED_DIRECTORY);
-    Path kept = directory.resolve(name);
+    Path kept = newDirectory(partition);
     Path file = kept.resolve(LogNames.file(offset, LogNames.LOG));
-    disk.createDirectories(kept);
     try (Disk.File target = disk.open(file, Disk.OpenMode.CREATE_NEW)) {
       long size = 0;
       for (Segment segment : segments) {
@@ -79,8 +72,45 @@ public final class TruncatedRecords {
       Deletions.remove(disk, kept);
       throw e;
     }
-    names.add(name);
+    names.add(kept.getFileName().toString());
     return Optional.of(file);
+  }
+
+  /// Keeps whole segments under their names, as hard links if the file system has them. Returns the
+  /// new directory. A failure leaves nothing behind.
+  Path keepWhole(TopicPartition partition, List<Segment> segments) throws IOException {
+    Path kept = newDirectory(partition);
+    try {
+      for (Segment segment : segments) {
+        segment.file().drain();
+        Path file = kept.resolve(LogNames.file(segment.baseOffset(), LogNames.LOG));
+        if (!disk.link(segment.file().path(), file)) {
+          try (Disk.File target = disk.open(file, Disk.OpenMode.CREATE_NEW)) {
+            var _ = copy(segment, 0, target, 0);
+            target.force();
+          }
+        }
+      }
+      disk.forceDirectory(kept);
+      disk.forceDirectory(directory);
+    } catch (IOException e) {
+      Deletions.remove(disk, kept);
+      throw e;
+    }
+    names.add(kept.getFileName().toString());
+    return kept;
+  }
+
+  private Path newDirectory(TopicPartition partition) throws IOException {
+    Path kept =
+        directory.resolve(
+            LogNames.departing(
+                partition,
+                host.clock().wallMs(),
+                host.entropy().nextLong(),
+                LogNames.TRUNCATED_DIRECTORY));
+    disk.createDirectories(kept);
+    return kept;
   }
 
   private static int copy(Segment segment, int from, Disk.File target, long at) throws IOException {
