@@ -25,6 +25,7 @@ import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
+import io.millrace.storage.recovery.RecoveryCase;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,6 +65,9 @@ public final class LocalPartitions implements ImageListener {
   /// errors and no other replica has all committed records; leaders that wait for the object store;
   /// and compacted followers that wait for the registration. They are retried with the next image.
   private final Set<TopicPartition> unopened = new TreeSet<>();
+
+  /// Replicas whose log was found in another directory than the one that they last followed in.
+  private final Set<TopicPartition> displaced = new HashSet<>();
 
   private volatile boolean hasUnopened;
   private volatile ClusterImage image = ClusterImage.EMPTY;
@@ -324,6 +328,7 @@ public final class LocalPartitions implements ImageListener {
           && !tryPrepareLeader(name, replica, placement)) {
         unopened.add(name);
       } else if (placement.leader() == brokerId) {
+        displaced.remove(name);
         roles.lead(name, replica, registration, config.get(BrokerKeys.MIN_INSYNC_REPLICAS));
       } else if (replica.log().config().retention().isCompacting()
           && !storage.assignments().isRegistered()) {
@@ -350,12 +355,16 @@ public final class LocalPartitions implements ImageListener {
     }
   }
 
-  /// Empties a compacted log on a restored disk before it first follows. The leader may have
-  /// removed tombstones since, and their keys would keep their old values here.
+  /// Empties an old compacted log before it first follows: one on a restored or returned disk, or
+  /// one from before the replica was assigned here again. The leader may have removed tombstones
+  /// since, and their keys would keep their old values here.
   private void dropIfOutdated(Replica replica, LogDirectory home, Partition placement)
       throws IOException {
     PartitionLog log = replica.log();
-    if (storage.directories().isRolledBack(home.directoryId())
+    boolean isDisplaced = displaced.remove(log.partition());
+    if ((isDisplaced
+            || placement.adding().contains(brokerId)
+            || storage.directories().isRolledBack(home.directoryId()))
         && log.config().retention().isCompacting()
         && !replica.hasFollowed()
         && !placement.isComplete(brokerId)
@@ -363,7 +372,8 @@ public final class LocalPartitions implements ImageListener {
             || image.mirrors().isMirrored(log.topicId()))
         && log.logEndOffset() > 0) {
       LOG.info(
-          "{} is compacted and on a restored disk, so all of it is copied again", log.partition());
+          "{} is compacted and may have missed deletions, so all of it is copied again",
+          log.partition());
       roles.end(log.partition());
       replica.resetTo(0);
     }
@@ -438,7 +448,9 @@ public final class LocalPartitions implements ImageListener {
     } else if (placement.leader() != brokerId) {
       // The leader may have removed tombstones and markers of the records before old damage.
       long lostFrom = log.damage().lostFrom();
-      boolean isOld = lostFrom < log.view().segments().active().baseOffset();
+      boolean isOld =
+          lostFrom < log.view().segments().active().baseOffset()
+              || log.damage().cases().contains(RecoveryCase.SEGMENT_MISSING);
       replica.truncateTo(
           isOld && log.mayBeCompacted() ? Math.min(lostFrom, log.logStartOffset()) : lostFrom);
     }
@@ -470,6 +482,9 @@ public final class LocalPartitions implements ImageListener {
     return switch (storage.directories().homeOf(name, assigned)) {
       case LogDirectories.Home.Here here -> Optional.of(here.directory());
       case LogDirectories.Home.Elsewhere elsewhere -> {
+        if (!storage.directories().onlineIds().contains(assigned) && isLeftOver(name, topic.id())) {
+          displaced.add(name);
+        }
         storage.assignments().correct(topic.id(), name, assigned, elsewhere.directoryId());
         yield Optional.empty();
       }
@@ -550,6 +565,7 @@ public final class LocalPartitions implements ImageListener {
     roles.end(name);
     hosted.remove(name);
     unreadable.remove(name);
+    displaced.remove(name);
     unopened.remove(name);
     storage.moves().forget(name);
   }

@@ -2,7 +2,9 @@ package io.millrace.broker.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.ClusterFixture;
+import io.millrace.broker.fixture.ClusterHistory;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.DiskBackup;
@@ -15,6 +17,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -51,10 +54,7 @@ final class RestoredCompactedLogTest {
     return site.cluster.image().broker(node.id()).orElseThrow().epoch();
   }
 
-  /// @param millis when the node crashes, after the controller has registered it
-  @ParameterizedTest
-  @CsvSource({"0, false", "2, false", "10, false", "50, false", "5000, true"})
-  void theKeyStaysDeletedIfTheNodeCrashesBeforeItHasFollowed(int millis, boolean isLeaderAway) {
+  private void createWithValue() {
     site.create(
         NAME.topic(),
         1,
@@ -65,6 +65,13 @@ final class RestoredCompactedLogTest {
             "delete.retention.ms", "1000",
             "min.cleanable.dirty.ratio", "0"));
     send("gone", "value");
+  }
+
+  /// @param millis when the node crashes, after the controller has registered it
+  @ParameterizedTest
+  @CsvSource({"0, false", "2, false", "10, false", "50, false", "5000, true"})
+  void theKeyStaysDeletedIfTheNodeCrashesBeforeItHasFollowed(int millis, boolean isLeaderAway) {
+    createWithValue();
     SimulatedCluster.Node leader = site.leader(NAME.topic());
     SimulatedCluster.Node node =
         site.cluster.node(site.cluster.image().partition(NAME).orElseThrow().replicas().getLast());
@@ -95,5 +102,39 @@ final class RestoredCompactedLogTest {
     assertThat(keys()).containsExactly("kept");
     assertThat(node.host().disk().content(ClusterFixture.DATA.resolve("millrace-rolled-back")))
         .isEmpty();
+  }
+
+  private void assign(List<Integer> replicas) {
+    var admin =
+        new ClusterAdmin(
+            site.host,
+            site.cluster.addresses(),
+            new ClusterHistory(site.simulation, List.of(NAME.topic()), 1),
+            5,
+            2);
+    while (!site.cluster.image().partition(NAME).orElseThrow().replicas().equals(replicas)) {
+      admin.reassign(NAME, replicas);
+      site.pass(Duration.ofSeconds(1));
+    }
+  }
+
+  @Test
+  void theKeyStaysDeletedInAReplicaThatWasAssignedAwayAndBackWhileItsNodeWasDown() {
+    createWithValue();
+    List<Integer> replicas = site.cluster.image().partition(NAME).orElseThrow().replicas();
+    SimulatedCluster.Node node = site.cluster.node(replicas.getLast());
+    node.crash();
+    assign(List.of(replicas.getFirst()));
+    send("gone", null);
+    IntStream.range(0, 8).forEach(_ -> send("kept", "value"));
+    assertThat(keys()).containsExactly("kept");
+    assign(replicas);
+    node.restart();
+    site.await(site.cluster::isWhole);
+    site.pass(Duration.ofSeconds(10));
+
+    site.run(client -> client.admin().topics().lead(NAME, node.id()));
+    site.await(() -> site.leader(NAME.topic()) == node);
+    assertThat(keys()).containsExactly("kept");
   }
 }
