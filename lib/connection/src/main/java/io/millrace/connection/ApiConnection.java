@@ -9,6 +9,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// response that misses its deadline counts as such a failure, because the responses after it would
 /// be later still.
 public final class ApiConnection implements Closeable {
+  private static final Duration STREAM_EXTENSION = Duration.ofSeconds(10);
+
   private final ConnectionPool pool;
   private final Frames frames;
   private final Optional<SaslAuthenticator> authenticator;
@@ -178,11 +181,13 @@ public final class ApiConnection implements Closeable {
     }
   }
 
-  /// Waits for the next response to any request of [#post].
+  /// Waits for the next response to any request of [#post]. The deadline is extended while bytes
+  /// arrive, because a large response would never pass a slow link otherwise.
   public ApiMessage receive(ApiKey api, short version, Deadline deadline) throws IOException {
     PendingResponse response =
         new PendingResponse(
             this, api, version, PendingResponse.ANY_REQUEST, deadline, lock.newCondition());
+    response.reads = frames.reads();
     expect(response);
     pool.watch(deadline);
     return response.await();
@@ -310,6 +315,10 @@ public final class ApiConnection implements Closeable {
     lock.lock();
     try {
       for (PendingResponse each : inFlight) {
+        if (each.reads >= 0 && each.reads < frames.reads() && each.deadline.hasPassed(nowNanos)) {
+          each.reads = frames.reads();
+          each.deadline = Deadline.after(nowNanos, STREAM_EXTENSION);
+        }
         next = next.earlier(each.deadline);
         late = late == null && each.deadline.hasPassed(nowNanos) ? each : late;
       }

@@ -8,6 +8,7 @@ import io.millrace.protocol.message.RequestHeader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Writes requests to a socket, and reads responses from it. Each is a frame that begins with its
 /// length.
@@ -29,6 +30,7 @@ final class Frames {
   private final MessageWriter writer = new MessageWriter();
   private final ByteBuffer length = ByteBuffer.allocate(LENGTH_SIZE);
   private boolean hasAnswered;
+  private final AtomicLong reads = new AtomicLong();
   private ByteBuffer received = ByteBuffer.allocate(0);
 
   /// Grows while reads use it up.
@@ -80,6 +82,11 @@ final class Frames {
     ByteBuffer frame = reusesBuffer ? readInPlace() : readIntoNewBuffer();
     hasAnswered = true;
     return frame;
+  }
+
+  /// How often bytes have arrived. Any task may ask.
+  long reads() {
+    return reads.get();
   }
 
   /// Whether bytes after the last response have been read.
@@ -158,6 +165,7 @@ final class Frames {
                     ? " closed the connection"
                     : " closed the connection without a response; it may expect TLS or SASL authentication"));
       }
+      reads.incrementAndGet();
     }
   }
 

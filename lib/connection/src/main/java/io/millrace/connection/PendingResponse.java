@@ -23,11 +23,15 @@ public final class PendingResponse {
   final ApiKey api;
   private final short version;
   private final int correlationId;
-  final Deadline deadline;
 
   /// A condition of the connection's lock, which guards the next fields. Signalled when the
   /// response was read, when its task has to read, and when the connection is closed.
   final Condition changed;
+
+  Deadline deadline;
+
+  /// In a stream: the reads of the connection when the deadline was set. Otherwise -1.
+  long reads = -1;
 
   boolean isAwaited;
   @Nullable ByteBuffer frame;

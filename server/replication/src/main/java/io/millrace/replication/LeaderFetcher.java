@@ -10,6 +10,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.storage.checkpoint.Checkpoints;
+import io.millrace.storage.file.Durability;
 import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.LogHome;
@@ -39,6 +40,9 @@ final class LeaderFetcher {
 
   /// How much longer than the requested wait a leader may take to respond.
   private static final Duration GRACE = Duration.ofSeconds(10);
+
+  /// How long the receiving task leaves flushes to the flusher after records that need none.
+  private static final Duration NO_WAIT_TIME = Duration.ofMinutes(1);
 
   private final int leader;
   private final Clock clock;
@@ -83,6 +87,8 @@ final class LeaderFetcher {
   /// Used by the receiving task only.
   private int failures;
 
+  private Deadline mayFlushFrom;
+
   LeaderFetcher(
       int leader,
       Clock clock,
@@ -96,6 +102,7 @@ final class LeaderFetcher {
     this.throttles = throttles;
     this.session = new FollowerSession(options, throttles);
     this.stop = new StopSignal(clock);
+    this.mayFlushFrom = clock.deadlineIn(Duration.ZERO);
   }
 
   void add(FollowedPartition partition) {
@@ -264,7 +271,7 @@ final class LeaderFetcher {
     checkpointNewStartOffsets(deliveries);
     // Responses that have arrived together share a flush and a report.
     if (!from.hasResponse()) {
-      flush(isInOneDirectory && !from.hasInput());
+      flush(isInOneDirectory && !from.hasInput() && clock.isPast(mayFlushFrom));
       sendReport(from);
     }
     lock.lock();
@@ -276,8 +283,8 @@ final class LeaderFetcher {
     }
   }
 
-  /// @param mayWait false if more is arriving, or if a hanging fsync would stop the replication
-  ///   into other directories
+  /// @param mayWait false if more is arriving, or if a slow fsync would stop the replication into
+  ///   other directories or of topics in mode `replicated`
   private void flush(boolean mayWait) {
     try {
       if (mayWait) {
@@ -295,6 +302,10 @@ final class LeaderFetcher {
     for (int i = 0; i < outcomes.length; i++) {
       FollowerSession.Delivery each = deliveries.get(i);
       outcomes[i] = throttles.take(each.slot().partition, each.data(), flushes);
+      if (each.hasRecords()
+          && each.slot().partition.log().config().flushing().durability() != Durability.FSYNC) {
+        mayFlushFrom = clock.deadlineIn(NO_WAIT_TIME);
+      }
     }
     long now = clock.nanos();
     lock.lock();

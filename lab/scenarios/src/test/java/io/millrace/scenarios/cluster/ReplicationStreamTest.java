@@ -131,4 +131,29 @@ final class ReplicationStreamTest {
     fixture.await(() -> led().highWatermark() == 201);
     assertThat(followed().log().flushedOffset()).isEqualTo(201);
   }
+
+  @Test
+  void aTopicThatNeedsNoFsyncDoesNotWaitForThatOfAnother() {
+    TopicPartition quick = new TopicPartition("quick", 0);
+    fixture.create(quick.topic(), 1, 3, Map.of("durability", "replicated"));
+    fixture.await(fixture.cluster::isWhole);
+    fixture.run(client -> client.admin().topics().lead(quick, leader.id()));
+    fixture.await(() -> fixture.leader(quick.topic()) == leader);
+    fixture.run(client -> client.topic(quick.topic()).send(null, "first"));
+    fixture.pass(Duration.ofSeconds(3));
+    follower.host().disk().faults().hang(ClusterFixture.DATA);
+
+    append(1, 1);
+    fixture.run(client -> client.topic(quick.topic()).send(null, "second"));
+
+    assertThat(led().highWatermark()).isZero();
+    assertThat(fixture.cluster.isWhole()).isTrue();
+  }
+
+  @Test
+  void aResponseMayTakeLongerThanTheTimeoutWhileItArrives() {
+    fixture.simulation.network().limit(leader.name(), follower.name(), 30_000);
+    append(1, 900_000);
+    fixture.await(() -> followed().log().logEndOffset() == 1);
+  }
 }
