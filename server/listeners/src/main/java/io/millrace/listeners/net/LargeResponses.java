@@ -3,65 +3,93 @@ package io.millrace.listeners.net;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Net;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Bounds the heap of large responses that wait for their clients. A small request can have one,
-/// such as Metadata for all topics. Beyond the limit, the client that has kept its response longest
-/// loses its connection.
+/// such as Metadata for all topics.
+///
+/// Beyond the limit, clients that have stalled or take very long lose their connections, the oldest
+/// first. Those that read go on, or else a crowd on a slow link would keep displacing each other.
+/// At twice the limit, the new response is dropped with its connection.
 final class LargeResponses {
   static final int MIN_BYTES = 64 << 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(LargeResponses.class);
 
+  private static final Duration STALL = Duration.ofSeconds(2);
+  private static final Duration MAX_AGE = Duration.ofSeconds(10);
+
   private final long maxBytes;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
-  private final LinkedHashMap<Net.Connection, Long> sizes = new LinkedHashMap<>();
+  private final Map<Net.Connection, Waiting> waiting = new LinkedHashMap<>();
 
   @GuardedBy("lock")
   private long totalBytes;
+
+  private record Waiting(long bytes, Progress progress, long sinceNanos) {
+    boolean isSlow(long now) {
+      return progress.isStalled(now, STALL.toNanos()) || now - sinceNanos > MAX_AGE.toNanos();
+    }
+  }
 
   LargeResponses(long maxBytes) {
     this.maxBytes = maxBytes;
   }
 
-  void add(Net.Connection socket, long bytes) {
-    List<Net.Connection> slowest = new ArrayList<>();
+  /// Closes `socket` if there is no room.
+  void add(Net.Connection socket, long bytes, Progress progress, long now) {
+    List<Net.Connection> slow = new ArrayList<>();
+    boolean hasRoom;
     lock.lock();
     try {
-      while (!sizes.isEmpty() && totalBytes + bytes > maxBytes) {
-        slowest.add(sizes.firstEntry().getKey());
-        remove(slowest.getLast());
+      var others = waiting.entrySet().iterator();
+      while (others.hasNext() && totalBytes + bytes > maxBytes) {
+        var other = others.next();
+        if (other.getValue().isSlow(now)) {
+          slow.add(other.getKey());
+          totalBytes -= other.getValue().bytes;
+          others.remove();
+        }
       }
-      sizes.put(socket, bytes);
-      totalBytes += bytes;
+      hasRoom = waiting.isEmpty() || totalBytes + bytes <= 2 * maxBytes;
+      if (hasRoom) {
+        waiting.put(socket, new Waiting(bytes, progress, now));
+        totalBytes += bytes;
+      }
     } finally {
       lock.unlock();
     }
-    slowest.forEach(this::close);
+    slow.forEach(each -> close(each, "it is slow to read its own"));
+    if (!hasRoom) {
+      close(socket, "there is no room for another");
+    }
   }
 
   void remove(Net.Connection socket) {
     lock.lock();
     try {
-      totalBytes -= Objects.requireNonNullElse(sizes.remove(socket), 0L);
+      Waiting sent = waiting.remove(socket);
+      totalBytes -= sent == null ? 0 : sent.bytes;
     } finally {
       lock.unlock();
     }
   }
 
-  private void close(Net.Connection socket) {
+  private void close(Net.Connection socket, String reason) {
     LOG.info(
-        "Closed the connection from {}: unread responses exceed {} bytes (--heap), and its own is the oldest",
+        "Closed the connection from {}: unread responses exceed {} bytes (--heap), and {}",
         socket.remote(),
-        maxBytes);
+        maxBytes,
+        reason);
     try {
       socket.close();
     } catch (IOException e) {

@@ -7,6 +7,7 @@ import io.millrace.host.Poller;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageWriter;
 import io.millrace.protocol.RecordData;
+import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.ResponseHeader;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -24,8 +25,12 @@ final class ResponseWriter {
   /// progress. The size also bounds the off-heap memory into which the JDK copies each piece.
   private static final int PIECE_BYTES = 128 * 1024;
 
+  /// The heap of the objects for one partition in a fetch response.
+  private static final int FETCHED_PARTITION_BYTES = 350;
+
   private final Net.Connection socket;
   private final MessageWriter writer = new MessageWriter().cutLongText();
+  private final Clock clock;
   private final Progress progress;
   private final SendBuffers buffers;
 
@@ -35,6 +40,7 @@ final class ResponseWriter {
   ResponseWriter(Net.Connection socket, Clock clock, SendBuffers buffers) {
     this.buffers = buffers;
     this.socket = socket;
+    this.clock = clock;
     this.progress = new Progress(clock);
   }
 
@@ -57,7 +63,7 @@ final class ResponseWriter {
   void write(ResponseSlot slot, ApiMessage response) throws IOException {
     try (response) {
       encode(writer, slot, response);
-      send(writer.chunks());
+      send(writer.chunks(), objectBytes(response));
     } finally {
       writer.reset(); // an idle connection holds on to nothing
     }
@@ -74,7 +80,7 @@ final class ResponseWriter {
   void flush() throws IOException {
     if (writer.size() > 0) {
       try {
-        send(writer.chunks());
+        send(writer.chunks(), 0);
       } finally {
         writer.reset();
       }
@@ -123,9 +129,20 @@ final class ResponseWriter {
     return heapBytes;
   }
 
+  /// The heap that a response takes beside its bytes.
+  private static long objectBytes(ApiMessage response) {
+    long partitions = 0;
+    if (response instanceof FetchResponse fetch) {
+      for (FetchResponse.FetchableTopicResponse topic : fetch.responses()) {
+        partitions += topic.partitions().size();
+      }
+    }
+    return partitions * FETCHED_PARTITION_BYTES;
+  }
+
   void write(Encoded encoded) throws IOException {
     try (encoded) {
-      send(encoded.chunks());
+      send(encoded.chunks(), objectBytes(encoded.response()));
     }
   }
 
@@ -136,10 +153,12 @@ final class ResponseWriter {
     }
     try {
       List<MessageWriter.Chunk> chunks = new ArrayList<>();
+      long objectBytes = 0;
       for (Encoded encoded : responses) {
         chunks.addAll(encoded.chunks());
+        objectBytes += objectBytes(encoded.response());
       }
-      send(chunks);
+      send(chunks, objectBytes);
     } finally {
       responses.forEach(Encoded::close);
       responses.clear();
@@ -160,18 +179,20 @@ final class ResponseWriter {
     }
   }
 
-  private void send(List<MessageWriter.Chunk> chunks) throws IOException {
+  private void send(List<MessageWriter.Chunk> chunks, long objectBytes) throws IOException {
     hasRecords = false;
     progress.begin();
-    long size = heapBytes(chunks);
-    // Consumers and followers may take their time over records.
+    long size = heapBytes(chunks) + objectBytes;
+    // Consumers and followers may take their time over records, unless these are of many
+    // partitions.
     boolean isLarge =
-        size >= LargeResponses.MIN_BYTES
-            && chunks.stream().allMatch(MessageWriter.Chunk.Bytes.class::isInstance);
+        objectBytes >= LargeResponses.MIN_BYTES
+            || (size >= LargeResponses.MIN_BYTES
+                && chunks.stream().allMatch(MessageWriter.Chunk.Bytes.class::isInstance));
     Pieces pieces = new Pieces(buffers.take());
     try {
       if (isLarge) {
-        buffers.large().add(socket, size);
+        buffers.large().add(socket, size, progress, clock.nanos());
       }
       for (MessageWriter.Chunk chunk : chunks) {
         switch (chunk) {

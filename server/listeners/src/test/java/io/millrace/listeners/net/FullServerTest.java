@@ -80,7 +80,7 @@ final class FullServerTest {
   }
 
   @Test
-  void theOldestUnreadResponseGivesWay() {
+  void aStalledResponseGivesWayAndThoseThatAreReadDoNot() {
     try (Simulation simulation = new Simulation(1)) {
       SimulatedHost host = simulation.host("server");
       simulation.run(
@@ -90,14 +90,17 @@ final class FullServerTest {
             try (var _ = host.net().listen(ADDRESS)) {
               LargeResponses large = new LargeResponses(20);
               List<Net.Connection> sockets = new ArrayList<>();
-              for (int i = 0; i < 4; i++) {
+              for (int i = 0; i < 6; i++) {
                 sockets.add(host.net().connect(ADDRESS, Deadline.NEVER));
-                large.add(sockets.getLast(), 10);
-                large.remove(sockets.getFirst());
+                Progress progress = new Progress(host.clock());
+                progress.begin();
+                large.add(sockets.getLast(), 10, progress, host.clock().nanos());
+                host.clock().sleep(Duration.ofMillis(i == 0 ? 3_000 : 1));
               }
-              Net.Connection oldest = sockets.remove(1);
-              assertThatThrownBy(() -> oldest.write(ByteBuffer.allocate(1)))
-                  .isInstanceOf(ClosedChannelException.class);
+              for (Net.Connection closed : List.of(sockets.removeFirst(), sockets.removeLast())) {
+                assertThatThrownBy(() -> closed.write(ByteBuffer.allocate(1)))
+                    .isInstanceOf(ClosedChannelException.class);
+              }
               for (Net.Connection open : sockets) {
                 open.write(ByteBuffer.allocate(1));
               }
