@@ -9,6 +9,7 @@ import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.LogListener;
 import io.millrace.storage.log.PartitionLog;
@@ -286,8 +287,10 @@ public final class FollowedPartition implements HostedPartition {
       throws IOException {
     ErrorCode error = ErrorCode.forCode(answer.errorCode());
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
-      keepWhatLeaderLost(answer);
-      return reset(answer.logStartOffset());
+      Optional<OffsetRange> lost = keepWhatLeaderLost(answer);
+      Progress progress = reset(answer.logStartOffset());
+      noteLost(lost); // A reset forgets all losses.
+      return progress;
     }
     if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
       return resume(answer.logStartOffset()).orElse(Progress.RETRY);
@@ -301,7 +304,7 @@ public final class FollowedPartition implements HostedPartition {
       return truncate(diverging.epoch(), diverging.endOffset());
     }
     leaderHighWatermark = answer.highWatermark();
-    keepWhatLeaderLost(answer);
+    noteLost(keepWhatLeaderLost(answer));
     RemoteLog remote = skippable(answer.logStartOffset());
     boolean keepsOlderRecords = remote != null && !mayDivergeBelow(answer.logStartOffset());
     if (remote != null && (!keepsOlderRecords || skipsLocalRecords(remote))) {
@@ -328,15 +331,16 @@ public final class FollowedPartition implements HostedPartition {
   }
 
   /// The log is about to start where the leader's does. If a loss has raised that offset, these may
-  /// be the last copies of the records.
+  /// be the last copies of the records. Returns the lost offsets if it has kept any.
   @GuardedBy("lock")
-  private void keepWhatLeaderLost(FetchResponse.PartitionData answer) throws IOException {
+  private Optional<OffsetRange> keepWhatLeaderLost(FetchResponse.PartitionData answer)
+      throws IOException {
     long start = answer.logStartOffset();
     long from = Math.max(answer.lostOffset(), log.logStartOffset());
     if (answer.lostOffset() < 0
         || from >= Math.min(start, log.logEndOffset())
         || keptBelow >= start) {
-      return;
+      return Optional.empty();
     }
     Optional<Path> kept = log.reshaping().keepBelow(start);
     keptBelow = start;
@@ -348,6 +352,14 @@ public final class FollowedPartition implements HostedPartition {
           Math.min(start, log.logEndOffset()) - 1,
           leader,
           kept.get());
+    }
+    return kept.map(_ -> new OffsetRange(from, start));
+  }
+
+  /// Only a replica that lists a loss takes restored records, and tells its own followers.
+  private void noteLost(Optional<OffsetRange> lost) throws IOException {
+    if (lost.isPresent()) {
+      log.damage().noteLost(lost.get());
     }
   }
 

@@ -307,7 +307,8 @@ class DamagedReplicaTest {
 
       for (Node other : others) {
         assertThat(other.host().disk().files(DATA))
-            .anyMatch(file -> file.toString().endsWith("-truncated/00000000000000000000.log"));
+            .anyMatch(file -> file.toString().endsWith("-truncated/00000000000000000000.log"))
+            .contains(REPLICA.resolve("lost-offsets"));
       }
     }
   }

@@ -79,6 +79,11 @@ public final class LogDamage {
     LostOffsets.truncateAt(disk, path, end);
   }
 
+  /// Notes, durably, offsets that a follower gives up because its leader has lost them.
+  public void noteLost(OffsetRange offsets) throws IOException {
+    LostOffsets.add(disk, path, List.of(offsets));
+  }
+
   /// See [LostOffsets#beforeStart].
   public long lostBeforeStart() throws IOException {
     return LostOffsets.beforeStart(disk, path, log.startOffset());
