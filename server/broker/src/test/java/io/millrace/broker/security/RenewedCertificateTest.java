@@ -121,11 +121,12 @@ final class RenewedCertificateTest {
       ConcurrentLinkedQueue<Future<RecordMetadata>> sent = new ConcurrentLinkedQueue<>();
       for (String next : List.of("renewed.pem", "server.pem", "renewed.pem", "server.pem")) {
         BigInteger before = shown(broker);
+        sent.add(producer.send(new ProducerRecord<>("t", "before")));
         replace(key, next);
-        while (shown(broker).equals(before)) {
+        do {
           sent.add(producer.send(new ProducerRecord<>("t", Instant.now().toString())));
           Thread.sleep(10);
-        }
+        } while (shown(broker).equals(before));
       }
       isOver.set(true);
       comers.join();
