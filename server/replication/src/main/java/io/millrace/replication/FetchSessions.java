@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
@@ -25,11 +26,17 @@ public final class FetchSessions {
   static final Duration MIN_IDLE = Duration.ofMinutes(2);
 
   /// Sessions take at most the heap size divided by this. So do waiting fetches without a session,
-  /// and records from the object store in responses.
+  /// wide fetches while they read, and records from the object store in responses.
   private static final int HEAP_SHARE = 16;
 
   /// A fetch is small if this many fit.
   private static final int SMALL_FETCHES = 1000;
+
+  /// The heap of a partition while a fetch reads it and builds its response.
+  private static final int READ_PARTITION_BYTES = 1000;
+
+  /// Fetches of fewer partitions take no more heap than their connections may.
+  private static final int WIDE_PARTITIONS = 64;
 
   /// Streams have further slots, so that consumers cannot slow replication down.
   private static final int STREAM_SLOTS = 256;
@@ -52,6 +59,11 @@ public final class FetchSessions {
   /// The heap of the temporary sessions that wait.
   private final AtomicLong waitingBytes = new AtomicLong();
 
+  /// A permit for each partition that wide fetches may read at the same time.
+  private final Semaphore reading;
+
+  private final int maxReading;
+
   /// `partitions` finds a partition that is led or followed here. `whyMissing` gives the error for
   /// a partition that is not.
   public FetchSessions(
@@ -69,6 +81,8 @@ public final class FetchSessions {
       Partitions partitions,
       Function<PartitionKey, ErrorCode> whyMissing) {
     this.maxBytes = maxBytes;
+    this.maxReading = Math.clamp(maxBytes / READ_PARTITION_BYTES, 1, Integer.MAX_VALUE);
+    this.reading = new Semaphore(maxReading, true);
     this.host = host;
     this.copies = new SliceCopies(host.clock(), maxBytes);
     this.maxSessions = maxSessions;
@@ -79,6 +93,17 @@ public final class FetchSessions {
   /// A session for a single request. The caller closes it.
   public FetchSession temporary(boolean byTopicId, FetchReader reader) {
     return newSession(FetchSession.NO_SESSION, byTopicId, reader.withStream(false));
+  }
+
+  /// Waits until there is heap for a consumer's fetch that names so many partitions. The result
+  /// gives it back.
+  public Runnable awaitRoom(int partitionCount) throws InterruptedException {
+    if (partitionCount < WIDE_PARTITIONS) {
+      return () -> {};
+    }
+    int permits = Math.min(partitionCount, maxReading);
+    reading.acquire(permits);
+    return () -> reading.release(permits);
   }
 
   /// Counts a temporary session until the result is run. Empty if there is no room for it to wait.

@@ -233,4 +233,20 @@ final class FetchSessionsTest {
     assertThat(hold.apply(1000)).isPresent();
     assertThat(hold.apply(1000)).isEmpty();
   }
+
+  @Test
+  void wideFetchesWaitForHeapAndNarrowOnesDoNot() {
+    FetchSessions small =
+        new FetchSessions(logs.host, 0, 1_000_000, new Partitions(), _ -> ErrorCode.NONE);
+    logs.run(
+        () -> {
+          Runnable release = small.awaitRoom(5_000);
+          var second = logs.host.tasks().start("second", () -> small.awaitRoom(100).run());
+          small.awaitRoom(10).run();
+          logs.host.clock().sleep(Duration.ofSeconds(1));
+          assertThat(second.isDone()).isFalse();
+          release.run();
+          second.join();
+        });
+  }
 }

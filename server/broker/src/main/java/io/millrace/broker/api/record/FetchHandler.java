@@ -87,7 +87,26 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
   }
 
   @Override
-  public Reply handle(FetchRequest request, RequestContext context) {
+  public Reply handle(FetchRequest request, RequestContext context) throws InterruptedException {
+    // Followers are few, and must not wait for consumers.
+    Runnable release =
+        sessions.awaitRoom(Followers.idOf(request) >= 0 ? 0 : partitionCount(request));
+    try {
+      return handleAdmitted(request, context);
+    } finally {
+      release.run();
+    }
+  }
+
+  private static int partitionCount(FetchRequest request) {
+    int count = 0;
+    for (FetchRequest.FetchTopic topic : request.topics()) {
+      count += topic.partitions().size();
+    }
+    return count;
+  }
+
+  private Reply handleAdmitted(FetchRequest request, RequestContext context) {
     boolean byTopicId = context.version() >= 13;
     Map<PartitionKey, FetchPosition> positions = positions(request, byTopicId);
     FetchReader reader = reader(request, context.version());
@@ -203,11 +222,8 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
 
   private static Map<PartitionKey, FetchPosition> positions(
       FetchRequest request, boolean byTopicId) {
-    int count = 0;
-    for (FetchRequest.FetchTopic topic : request.topics()) {
-      count += topic.partitions().size();
-    }
-    Map<PartitionKey, FetchPosition> positions = LinkedHashMap.newLinkedHashMap(count);
+    Map<PartitionKey, FetchPosition> positions =
+        LinkedHashMap.newLinkedHashMap(partitionCount(request));
     for (FetchRequest.FetchTopic topic : request.topics()) {
       for (FetchRequest.FetchPartition partition : topic.partitions()) {
         PartitionKey key =

@@ -24,7 +24,7 @@ final class FetchHandlerTest {
     "6, KAFKA_STORAGE_ERROR",
     "18, KAFKA_STORAGE_ERROR"
   })
-  void clientsGetErrorsThatTheyKnow(short version, ErrorCode told) {
+  void clientsGetErrorsThatTheyKnow(short version, ErrorCode told) throws InterruptedException {
     try (Simulation simulation = new Simulation(1)) {
       SimulatedHost host = simulation.host("broker");
       FetchSessions sessions =
