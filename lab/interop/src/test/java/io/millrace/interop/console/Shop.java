@@ -254,8 +254,11 @@ final class Shop implements AutoCloseable {
     Instant now = Instant.now();
     for (int id = 1; id <= 3000; id++) {
       var _ = orders.post(order(schemas, first, id).withTime(now.minusSeconds(3L * (3000 - id))));
+      // A lag in time is read from batch headers, so no batch may span the hours.
+      if (id % 100 == 0) {
+        checkout.flush();
+      }
     }
-    checkout.flush();
     admin.admin().groups().seek("support-replay", positions(admin, 100));
     consume("shipping", "orders", 0, 2);
     // No faster than the old orders were placed, so that it stays hours behind in a slow run.
