@@ -69,6 +69,11 @@ public final class ConsumerMember implements Membership {
   @GuardedBy("lock")
   private boolean isLost;
 
+  /// Whether the owner has yet to give up lost partitions. The member joins again only then,
+  /// because the new epoch would make their old offsets valid.
+  @GuardedBy("lock")
+  private boolean isReleasing;
+
   @GuardedBy("lock")
   private boolean isHurried;
 
@@ -201,8 +206,8 @@ public final class ConsumerMember implements Membership {
   private boolean awaitBeat(Deadline next) throws InterruptedException {
     lock.lock();
     try {
-      while (!isClosed && !isHurried && !cluster.host().clock().isPast(next)) {
-        cluster.host().clock().await(lock, changed, next);
+      while (!isClosed && (isReleasing || (!isHurried && !cluster.host().clock().isPast(next)))) {
+        cluster.host().clock().await(lock, changed, isReleasing ? Deadline.NEVER : next);
       }
       isHurried = false;
       return !isClosed;
@@ -300,6 +305,7 @@ public final class ConsumerMember implements Membership {
         }
         epoch = NOT_JOINED;
         isLost = true;
+        isReleasing = true;
         target = null;
         changed.signalAll();
         return true;
@@ -352,7 +358,7 @@ public final class ConsumerMember implements Membership {
       Update news = takeUpdate();
       try {
         if (news.isLost) {
-          owner.lost(news.before);
+          release(news.before);
         }
         if (news.target != null) {
           take(news.isLost ? Set.of() : news.before, resolve(news.target));
@@ -366,6 +372,20 @@ public final class ConsumerMember implements Membership {
       } catch (ClientException e) {
         end();
         owner.failed(e);
+      }
+    }
+  }
+
+  private void release(Set<TopicPartition> lost) {
+    try {
+      owner.lost(lost);
+    } finally {
+      lock.lock();
+      try {
+        isReleasing = false;
+        changed.signalAll();
+      } finally {
+        lock.unlock();
       }
     }
   }

@@ -51,6 +51,9 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
   /// The group's committed offset; -1 if there is none.
   volatile long committed = -1;
 
+  /// Whether the group has removed the member, so that another one may have the partition.
+  volatile boolean isLost;
+
   /// The topic id of the records that the task has received; zero before the first.
   private volatile Uuid topic = Uuid.ZERO;
 
@@ -180,7 +183,7 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
   boolean commitWhile(BooleanSupplier isOurs, LongSupplier offset) {
     return commits.commit(
         () ->
-            isOurs.getAsBoolean() && !isOutdated()
+            isOurs.getAsBoolean() && !isLost && !isOutdated()
                 ? Map.of(partition, doneTo(offset.getAsLong()))
                 : Map.of());
   }

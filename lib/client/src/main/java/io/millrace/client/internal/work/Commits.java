@@ -53,13 +53,14 @@ final class Commits {
     lock.lock();
     try {
       for (int i = 0; i < ATTEMPTS; i++) {
+        // Read first: a member that has joined again must not commit what it had before.
+        Membership joined = membership.get();
+        Member member = joined == null ? Member.NONE : joined.member();
         Map<TopicPartition, CommitPosition> done = wanted.get();
         if (done.isEmpty()) {
           return false;
         }
-        Membership joined = membership.get();
         if (joined != null) {
-          Member member = joined.member();
           ErrorCode error = offsets.commitRead(done, member, instanceId);
           if (error == ErrorCode.NONE) {
             onCommitted.accept(done);

@@ -1,5 +1,6 @@
 package io.millrace.client.internal.work;
 
+import java.util.HashSet;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
@@ -73,6 +74,10 @@ public final class GroupWork implements Membership.Owner, Work {
   @GuardedBy("lock")
   private final Map<TopicPartition, AssignedPartition> held = new TreeMap<>();
 
+  /// The partitions whose handlers are finishing before the last commit.
+  @GuardedBy("lock")
+  private final List<AssignedPartition> handedOver = new ArrayList<>();
+
   @GuardedBy("lock")
   private final Pauses pauses = new Pauses();
 
@@ -80,6 +85,9 @@ public final class GroupWork implements Membership.Owner, Work {
 
   /// Shared by revocations. Closing takes it exclusively, to wait for those in progress.
   private final ReadWriteLock revoking = new ReentrantReadWriteLock();
+
+  /// Held while closing hands the partitions over.
+  private final ReentrantLock closing = new ReentrantLock();
 
   /// Whether closing has given up on a commit.
   private volatile boolean isCoordinatorGone;
@@ -435,16 +443,33 @@ public final class GroupWork implements Membership.Owner, Work {
 
   @Override
   public void revoked(Set<TopicPartition> partitions) {
+    handOver(partitions);
+    // Closing may have taken them first, and the group must wait for its handlers and commit.
+    closing.lock();
+    closing.unlock();
+  }
+
+  private void handOver(Set<TopicPartition> partitions) {
     revoking.readLock().lock();
+    List<AssignedPartition> taken = take(partitions, false);
     try {
-      handOver(partitions);
+      finishAndCommit(taken);
     } finally {
+      forget(taken);
       revoking.readLock().unlock();
     }
   }
 
-  private void handOver(Set<TopicPartition> partitions) {
-    List<AssignedPartition> taken = take(partitions);
+  private void forget(List<AssignedPartition> taken) {
+    lock.lock();
+    try {
+      handedOver.removeAll(new HashSet<>(taken));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void finishAndCommit(List<AssignedPartition> taken) {
     Deadline deadline = cluster.host().clock().deadlineIn(settings.handOver());
     // Stop all partitions before waiting for any.
     for (AssignedPartition each : taken) {
@@ -506,7 +531,7 @@ public final class GroupWork implements Membership.Owner, Work {
               done.put(each.partition, each.doneTo(offset));
             }
           });
-      commits.commit(() -> done);
+      commits.commit(() -> unlessLost(reached.keySet(), done));
       // Commit outdated partitions separately: they need an offset fetch, whose failure must not
       // affect the others.
       Map<TopicPartition, CommitPosition> restarts = new TreeMap<>();
@@ -516,12 +541,21 @@ public final class GroupWork implements Membership.Owner, Work {
               restarts.put(each.partition, each.restart(offset));
             }
           });
-      commits.commit(() -> restarts);
+      commits.commit(() -> unlessLost(reached.keySet(), restarts));
     } catch (ClientException.TimedOut | ClientException.Interrupted e) {
       // The next owner handles these records again.
     } catch (ClientException e) {
       listener.failed(null, e);
     }
+  }
+
+  private Map<TopicPartition, CommitPosition> unlessLost(
+      Set<AssignedPartition> partitions, Map<TopicPartition, CommitPosition> positions) {
+    if (!positions.isEmpty() && partitions.stream().anyMatch(each -> each.isLost)) {
+      commits.report("the group removed this member while its handlers were finishing", null);
+      return Map.of();
+    }
+    return positions;
   }
 
   private void stopReading(AssignedPartition each) {
@@ -531,7 +565,7 @@ public final class GroupWork implements Membership.Owner, Work {
     }
   }
 
-  private List<AssignedPartition> take(Set<TopicPartition> partitions) {
+  private List<AssignedPartition> take(Set<TopicPartition> partitions, boolean areLost) {
     lock.lock();
     try {
       List<AssignedPartition> taken = new ArrayList<>();
@@ -541,6 +575,13 @@ public final class GroupWork implements Membership.Owner, Work {
           taken.add(each);
         }
       }
+      if (areLost) {
+        // A member loses all its partitions at once.
+        handedOver.forEach(each -> each.isLost = true);
+        taken.forEach(each -> each.isLost = true);
+      } else {
+        handedOver.addAll(taken);
+      }
       return taken;
     } finally {
       lock.unlock();
@@ -549,7 +590,7 @@ public final class GroupWork implements Membership.Owner, Work {
 
   @Override
   public void lost(Set<TopicPartition> partitions) {
-    List<AssignedPartition> taken = take(partitions);
+    List<AssignedPartition> taken = take(partitions, true);
     taken.forEach(this::abandon);
     try {
       rebalances.lost(taken);
@@ -730,9 +771,11 @@ public final class GroupWork implements Membership.Owner, Work {
   @Override
   public void close() {
     stop.give();
+    closing.lock();
     try {
-      revoked(Set.copyOf(partitions()));
+      handOver(Set.copyOf(partitions()));
     } finally {
+      closing.unlock();
       leave();
     }
     // Drop partitions that were assigned while closing.
