@@ -193,7 +193,7 @@ public final class ClientConnection {
   void reserveForNode() {
     if (!isOfNode && nodes.tryEnter()) {
       isOfNode = true;
-      responses.dedicate();
+      responses.dedicate(nodes.buffers());
       frames.use(nodes.memory());
     }
   }

@@ -3,7 +3,7 @@ package io.millrace.listeners.net;
 import io.millrace.host.Tasks;
 import java.util.concurrent.Semaphore;
 
-/// The threads and request memory for connections of other nodes, so that heartbeats, votes and
+/// The threads and memory for connections of other nodes, so that heartbeats, votes and
 /// replication never wait for clients.
 final class NodeConnections {
   private static final int MAX_DEDICATED = 256;
@@ -11,6 +11,8 @@ final class NodeConnections {
 
   private final Semaphore places;
   private final RequestMemory memory = new RequestMemory(MEMORY_BYTES);
+
+  private final SendBuffers buffers = new SendBuffers();
 
   NodeConnections(Tasks tasks) {
     places = new Semaphore(Math.min(MAX_DEDICATED, tasks.maxThreads() / 8));
@@ -27,5 +29,9 @@ final class NodeConnections {
 
   RequestMemory memory() {
     return memory;
+  }
+
+  SendBuffers buffers() {
+    return buffers;
   }
 }

@@ -204,7 +204,8 @@ final class ResponseQueue {
   }
 
   /// Has a platform thread write from the next response on.
-  void dedicate() {
+  void dedicate(SendBuffers buffers) {
+    writer.use(buffers);
     tasks = TaskKind.DEDICATED;
   }
 

@@ -19,7 +19,7 @@ import java.util.List;
 /// Encodes responses and writes them to a connection. Record batches in a log's file go from the
 /// file to the socket. A response is closed after it was sent, or could not be.
 ///
-/// Used by one task at a time, except for [#isStalled] and [#restNanos].
+/// Used by one task at a time, except for [#isStalled], [#restNanos] and [#use].
 final class ResponseWriter {
   /// The size of the pieces written to the socket. Each piece that the client reads counts as
   /// progress. The size also bounds the off-heap memory into which the JDK copies each piece.
@@ -32,7 +32,7 @@ final class ResponseWriter {
   private final MessageWriter writer = new MessageWriter().cutLongText();
   private final Clock clock;
   private final Progress progress;
-  private final SendBuffers buffers;
+  private volatile SendBuffers buffers;
 
   /// Whether the current response has records that come from a file.
   private volatile boolean hasRecords;
@@ -52,6 +52,11 @@ final class ResponseWriter {
   boolean isStalled(long now, long stallNanos, long maxIdleNanos) {
     return progress.isStalled(
         now, hasRecords && !socket.copiesFiles() ? Math.max(stallNanos, maxIdleNanos) : stallNanos);
+  }
+
+  /// Takes the memory of later responses from `others`.
+  void use(SendBuffers others) {
+    buffers = others;
   }
 
   /// The time since anything was sent.
@@ -189,10 +194,11 @@ final class ResponseWriter {
         objectBytes >= LargeResponses.MIN_BYTES
             || (size >= LargeResponses.MIN_BYTES
                 && chunks.stream().allMatch(MessageWriter.Chunk.Bytes.class::isInstance));
-    Pieces pieces = new Pieces(buffers.take());
+    SendBuffers memory = buffers;
+    Pieces pieces = new Pieces(memory.take());
     try {
       if (isLarge) {
-        buffers.large().add(socket, size, progress, clock.nanos());
+        memory.large().add(socket, size, progress, clock.nanos());
       }
       for (MessageWriter.Chunk chunk : chunks) {
         switch (chunk) {
@@ -203,9 +209,9 @@ final class ResponseWriter {
       pieces.flush();
     } finally {
       if (isLarge) {
-        buffers.large().remove(socket);
+        memory.large().remove(socket);
       }
-      buffers.release(pieces.joined);
+      memory.release(pieces.joined);
       progress.end();
     }
   }

@@ -16,8 +16,16 @@ final class SendBuffers {
   private final BufferPool pool =
       new BufferPool(MAX_BUFFERS, () -> ByteBuffer.allocateDirect(BYTES));
 
+  private final LargeResponses large;
+
   /// The objects of a response take about twice its bytes again.
-  private final LargeResponses large = new LargeResponses(Runtime.getRuntime().maxMemory() / 16);
+  SendBuffers() {
+    this(Runtime.getRuntime().maxMemory() / 16);
+  }
+
+  SendBuffers(long maxLargeBytes) {
+    large = new LargeResponses(maxLargeBytes);
+  }
 
   LargeResponses large() {
     return large;

@@ -1,5 +1,6 @@
 package io.millrace.listeners.net;
 
+import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -272,5 +273,19 @@ final class ResponseQueueTest {
 
     assertThat(client.taken).hasValue(5);
     assertThat(stream.isAbandoned).isTrue();
+  }
+
+  @Test
+  void aNodeGetsItsResponseWhileClientsFillTheHeapForTheirs() throws Exception {
+    SendBuffers ofClients = new SendBuffers(1);
+    ofClients.large().add(new Client(), 2, new Progress(host.clock()), host.clock().nanos());
+    Client node = new Client();
+    ResponseQueue toNode = new ResponseQueue(node, host, TaskKind.VIRTUAL, ofClients, node::close);
+    toNode.dedicate(new SendBuffers(1));
+    var partitions = Collections.nCopies(1000, FetchResponse.PartitionData.builder().build());
+    var topic = FetchResponse.FetchableTopicResponse.builder().partitions(partitions).build();
+
+    assertThat(toNode.send(SLOT, FetchResponse.builder().responses(List.of(topic)).build())).isTrue();
+    assertThat(node.taken).hasPositiveValue();
   }
 }
