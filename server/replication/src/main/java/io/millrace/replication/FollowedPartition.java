@@ -73,6 +73,10 @@ public final class FollowedPartition implements HostedPartition {
   @GuardedBy("lock")
   private long keptBelow;
 
+  /// The offsets that were kept aside, until the log lists them as lost.
+  @GuardedBy("lock")
+  private @Nullable OffsetRange unlisted;
+
   /// Used by the receiving task only.
   private long lowestLag = Long.MAX_VALUE;
 
@@ -287,9 +291,9 @@ public final class FollowedPartition implements HostedPartition {
       throws IOException {
     ErrorCode error = ErrorCode.forCode(answer.errorCode());
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
-      Optional<OffsetRange> lost = keepWhatLeaderLost(answer);
+      keepWhatLeaderLost(answer);
       Progress progress = reset(answer.logStartOffset());
-      noteLost(lost); // A reset forgets all losses.
+      noteLost(); // A reset forgets all losses.
       return progress;
     }
     if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
@@ -304,7 +308,8 @@ public final class FollowedPartition implements HostedPartition {
       return truncate(diverging.epoch(), diverging.endOffset());
     }
     leaderHighWatermark = answer.highWatermark();
-    noteLost(keepWhatLeaderLost(answer));
+    keepWhatLeaderLost(answer);
+    noteLost();
     RemoteLog remote = skippable(answer.logStartOffset());
     boolean keepsOlderRecords = remote != null && !mayDivergeBelow(answer.logStartOffset());
     if (remote != null && (!keepsOlderRecords || skipsLocalRecords(remote))) {
@@ -331,16 +336,16 @@ public final class FollowedPartition implements HostedPartition {
   }
 
   /// The log is about to start where the leader's does. If a loss has raised that offset, these may
-  /// be the last copies of the records. Returns the lost offsets if it has kept any.
+  /// be the last copies of the records.
   @GuardedBy("lock")
-  private Optional<OffsetRange> keepWhatLeaderLost(FetchResponse.PartitionData answer)
+  private void keepWhatLeaderLost(FetchResponse.PartitionData answer)
       throws IOException {
     long start = answer.logStartOffset();
     long from = Math.max(answer.lostOffset(), log.logStartOffset());
     if (answer.lostOffset() < 0
         || from >= Math.min(start, log.logEndOffset())
         || keptBelow >= start) {
-      return Optional.empty();
+      return;
     }
     Optional<Path> kept = log.reshaping().keepBelow(start);
     keptBelow = start;
@@ -352,14 +357,16 @@ public final class FollowedPartition implements HostedPartition {
           Math.min(start, log.logEndOffset()) - 1,
           leader,
           kept.get());
+      unlisted = new OffsetRange(from, start);
     }
-    return kept.map(_ -> new OffsetRange(from, start));
   }
 
   /// Only a replica that lists a loss takes restored records, and tells its own followers.
-  private void noteLost(Optional<OffsetRange> lost) throws IOException {
-    if (lost.isPresent()) {
-      log.damage().noteLost(lost.get());
+  @GuardedBy("lock")
+  private void noteLost() throws IOException {
+    if (unlisted != null) {
+      log.damage().noteLost(unlisted);
+      unlisted = null;
     }
   }
 
