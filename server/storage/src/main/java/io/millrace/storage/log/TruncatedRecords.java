@@ -58,39 +58,45 @@ public final class TruncatedRecords {
     if (segments.stream().mapToLong(Segment::sizeInBytes).sum() <= position) {
       return Optional.empty();
     }
-    Path kept = newDirectory(partition);
-    Path file = kept.resolve(LogNames.file(offset, LogNames.LOG));
+    String name = LogNames.file(offset, LogNames.LOG);
+    Path kept = fill(partition, target -> copyAll(segments, position, target.resolve(name)));
+    return Optional.of(kept.resolve(name));
+  }
+
+  /// Keeps whole segments under their names, as hard links if the file system has them. Returns the
+  /// new directory. A failure leaves nothing behind.
+  Path keepWhole(TopicPartition partition, List<Segment> segments) throws IOException {
+    return fill(
+        partition,
+        target -> {
+          for (Segment segment : segments) {
+            segment.file().drain();
+            Path file = target.resolve(LogNames.file(segment.baseOffset(), LogNames.LOG));
+            if (!disk.link(segment.file().path(), file)) {
+              copyAll(List.of(segment), 0, file);
+            }
+          }
+        });
+  }
+
+  private void copyAll(List<Segment> segments, int position, Path file) throws IOException {
     try (Disk.File target = disk.open(file, Disk.OpenMode.CREATE_NEW)) {
       long size = 0;
       for (Segment segment : segments) {
         size += copy(segment, segment == segments.getFirst() ? position : 0, target, size);
       }
       target.force();
-      disk.forceDirectory(kept);
-      disk.forceDirectory(directory);
-    } catch (IOException e) {
-      Deletions.remove(disk, kept);
-      throw e;
     }
-    names.add(kept.getFileName().toString());
-    return Optional.of(file);
   }
 
-  /// Keeps whole segments under their names, as hard links if the file system has them. Returns the
-  /// new directory. A failure leaves nothing behind.
-  Path keepWhole(TopicPartition partition, List<Segment> segments) throws IOException {
+  private interface Content {
+    void writeTo(Path directory) throws IOException;
+  }
+
+  private Path fill(TopicPartition partition, Content content) throws IOException {
     Path kept = newDirectory(partition);
     try {
-      for (Segment segment : segments) {
-        segment.file().drain();
-        Path file = kept.resolve(LogNames.file(segment.baseOffset(), LogNames.LOG));
-        if (!disk.link(segment.file().path(), file)) {
-          try (Disk.File target = disk.open(file, Disk.OpenMode.CREATE_NEW)) {
-            var _ = copy(segment, 0, target, 0);
-            target.force();
-          }
-        }
-      }
+      content.writeTo(kept);
       disk.forceDirectory(kept);
       disk.forceDirectory(directory);
     } catch (IOException e) {
