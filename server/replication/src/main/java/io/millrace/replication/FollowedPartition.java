@@ -338,8 +338,7 @@ public final class FollowedPartition implements HostedPartition {
   /// The log is about to start where the leader's does. If a loss has raised that offset, these may
   /// be the last copies of the records.
   @GuardedBy("lock")
-  private void keepWhatLeaderLost(FetchResponse.PartitionData answer)
-      throws IOException {
+  private void keepWhatLeaderLost(FetchResponse.PartitionData answer) throws IOException {
     long start = answer.logStartOffset();
     long from = Math.max(answer.lostOffset(), log.logStartOffset());
     if (answer.lostOffset() < 0

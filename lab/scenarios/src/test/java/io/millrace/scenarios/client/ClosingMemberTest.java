@@ -1,16 +1,16 @@
 package io.millrace.scenarios.client;
 
-import io.millrace.protocol.TopicPartition;
-import io.millrace.client.record.NewRecord;
-import io.millrace.client.Subscription;
-import io.millrace.client.Consumption;
-import io.millrace.client.Client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.ProductClients;
+import io.millrace.client.Client;
+import io.millrace.client.Consumption;
+import io.millrace.client.Subscription;
+import io.millrace.client.record.NewRecord;
 import io.millrace.host.Tasks;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
 import java.time.Duration;
 import java.util.Map;

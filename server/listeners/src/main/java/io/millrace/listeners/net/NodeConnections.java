@@ -3,8 +3,8 @@ package io.millrace.listeners.net;
 import io.millrace.host.Tasks;
 import java.util.concurrent.Semaphore;
 
-/// The threads and memory for connections of other nodes, so that heartbeats, votes and
-/// replication never wait for clients.
+/// The threads and memory for connections of other nodes, so that heartbeats, votes and replication
+/// never wait for clients.
 final class NodeConnections {
   private static final int MAX_DEDICATED = 256;
   private static final long MEMORY_BYTES = 32 << 20;

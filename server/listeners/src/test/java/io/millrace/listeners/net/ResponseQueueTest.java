@@ -1,6 +1,5 @@
 package io.millrace.listeners.net;
 
-import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.ShareFetchResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -285,7 +285,8 @@ final class ResponseQueueTest {
     var partitions = Collections.nCopies(1000, FetchResponse.PartitionData.builder().build());
     var topic = FetchResponse.FetchableTopicResponse.builder().partitions(partitions).build();
 
-    assertThat(toNode.send(SLOT, FetchResponse.builder().responses(List.of(topic)).build())).isTrue();
+    assertThat(toNode.send(SLOT, FetchResponse.builder().responses(List.of(topic)).build()))
+        .isTrue();
     assertThat(node.taken).hasPositiveValue();
   }
 }

@@ -1,6 +1,5 @@
 package io.millrace.client.internal.work;
 
-import java.util.HashSet;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
@@ -23,6 +22,7 @@ import io.millrace.protocol.Uuid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
