@@ -2,6 +2,7 @@ package io.millrace.replication;
 
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.checkpoint.PurgedOffset;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.EpochEndOffset;
@@ -33,11 +34,21 @@ public record FetchedPartition(
   ///
   /// @param lost for a follower, see [LeaderGaps#lostOffset] and [LeaderGaps#lostBeforeStart];
   ///   otherwise -1
-  public record Offsets(long highWatermark, long lastStable, long logStart, long lost) {
-    static final Offsets UNKNOWN = new Offsets(-1, -1, -1, -1);
+  /// @param purged for a follower that fetches below it, the log's [PurgedOffset]; otherwise -1
+  public record Offsets(
+      long highWatermark, long lastStable, long logStart, long lost, long purged) {
+    static final Offsets UNKNOWN = new Offsets(-1, -1, -1, -1, -1);
 
     Offsets withLost(long offset) {
-      return offset == lost ? this : new Offsets(highWatermark, lastStable, logStart, offset);
+      return offset == lost
+          ? this
+          : new Offsets(highWatermark, lastStable, logStart, offset, purged);
+    }
+
+    Offsets withPurged(long offset) {
+      return offset == purged
+          ? this
+          : new Offsets(highWatermark, lastStable, logStart, lost, offset);
     }
 
     /// Returns the current offsets of a partition, as this object if they are the same. The last
@@ -49,8 +60,8 @@ public record FetchedPartition(
       PartitionLog log = partition.log();
       long start = isForReplica ? log.logStartOffset() : log.firstOffset();
       return committed == highWatermark && stable == lastStable && start == logStart
-          ? withLost(-1)
-          : new Offsets(committed, stable, start, -1);
+          ? withLost(-1).withPurged(-1)
+          : new Offsets(committed, stable, start, -1, -1);
     }
   }
 
@@ -64,7 +75,7 @@ public record FetchedPartition(
     return new FetchedPartition(
         key,
         error,
-        new Offsets(-1, -1, logStartOffset, -1),
+        new Offsets(-1, -1, logStartOffset, -1, -1),
         Optional.empty(),
         RecordData.EMPTY,
         false,

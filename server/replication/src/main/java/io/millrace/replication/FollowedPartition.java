@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /// election. Instead it keeps its records and stops following. Its high watermark may lag the
 /// leader's, so records truncated above it are kept in a file beside the log.
 ///
-/// A replica that is out of sync also sets aside and copies again what [LeaderGaps] names.
+/// A replica that is out of sync also sets aside and copies again what [LeaderGaps] names, and
+/// begins anew if it has missed tombstones.
 ///
 /// [#take] and [#close] are mutually exclusive: nothing from the leader is written once the role
 /// has ended.
@@ -320,6 +321,9 @@ public final class FollowedPartition implements HostedPartition {
     }
     boolean isAdmitted = isAdmitted(answer.records());
     if (isAdmitted) {
+      if (tryDropOutdated(answer.purgedOffset())) {
+        return Progress.MOVED;
+      }
       OptionalLong openFrom = gaps.truncationFor(answer);
       if (openFrom.isPresent()) {
         return copyAgain(openFrom.getAsLong());
@@ -367,6 +371,30 @@ public final class FollowedPartition implements HostedPartition {
       log.damage().noteLost(unlisted);
       unlisted = null;
     }
+  }
+
+  /// Empties a log that ends where the leader has removed tombstones and markers, unless all of it
+  /// was copied from that log as it is now. Such a log is from a restored or returned disk, from an
+  /// earlier assignment, or was truncated at damage. Returns whether it was emptied.
+  @GuardedBy("lock")
+  private boolean tryDropOutdated(long purgedOffset) throws IOException {
+    Replica.Origin origin = new Replica.Origin(leader, purgedOffset);
+    if (purgedOffset <= log.logEndOffset() || origin.equals(replica.origin())) {
+      return false;
+    }
+    boolean hasRecords = log.logStartOffset() < log.logEndOffset();
+    if (hasRecords) {
+      LOG.info(
+          "{} ends at offset {}, and broker {} has removed tombstones up to {}, so all of it is copied again",
+          name(),
+          log.logEndOffset(),
+          leader,
+          purgedOffset);
+      replica.resetTo(0);
+    }
+    log.reshaping().purged().raise(purgedOffset);
+    replica.noteOrigin(origin);
+    return hasRecords;
   }
 
   @GuardedBy("lock")

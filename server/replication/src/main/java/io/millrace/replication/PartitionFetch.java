@@ -412,10 +412,14 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       }
       return idle;
     }
-    if (session.reader().isReplica()
-        && offsets.lost() < 0
-        && position.fetchOffset() < offsets.highWatermark()) {
+    boolean isBehind =
+        session.reader().isReplica() && position.fetchOffset() < offsets.highWatermark();
+    if (isBehind && offsets.lost() < 0) {
       offsets = offsets.withLost(LeaderGaps.lostOffset(current.log(), position.fetchOffset()));
+    }
+    if (isBehind) {
+      // Only the first call can fail, and it must not leave records open.
+      var _ = current.log().reshaping().purged().get();
     }
     Read<Content> read =
         divergence.isEmpty() && release.isNever()
@@ -431,6 +435,11 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
             yield Content.NONE;
           }
         };
+    if (isBehind) {
+      // Read after the records, because it rises before compaction removes anything.
+      long purged = current.log().reshaping().purged().get();
+      offsets = offsets.withPurged(position.fetchOffset() < purged ? purged : -1);
+    }
     return new FetchedPartition(
         key,
         ErrorCode.NONE,

@@ -4,6 +4,7 @@ import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The replica of a partition that this broker hosts: its log and its high watermark.
 ///
@@ -19,6 +20,7 @@ public final class Replica {
   private volatile boolean isBalancing;
 
   private volatile boolean hasFollowed;
+  private volatile @Nullable Origin origin;
   private volatile boolean isMirrored;
   private volatile long mirrorCut = -1;
 
@@ -130,9 +132,18 @@ public final class Replica {
     highWatermark = offset;
   }
 
-  /// Whether the replica has followed a leader since the log was opened.
-  public boolean hasFollowed() {
-    return hasFollowed;
+  /// The leader's log that an empty replica has begun to copy.
+  ///
+  /// @param purgedOffset how far that log was purged. It stays while a replica is out of sync
+  record Origin(int leader, long purgedOffset) {}
+
+  /// Null if the log is older than this process.
+  @Nullable Origin origin() {
+    return origin;
+  }
+
+  void noteOrigin(Origin copied) {
+    origin = copied;
   }
 
   void noteFollowing() {

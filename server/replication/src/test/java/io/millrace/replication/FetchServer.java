@@ -123,6 +123,7 @@ final class FetchServer {
             .highWatermark(fetched.offsets().highWatermark())
             .lastStableOffset(fetched.offsets().lastStable())
             .logStartOffset(fetched.offsets().logStart())
+            .purgedOffset(fetched.offsets().purged())
             .records(copy(fetched.records()));
     fetched
         .divergingEpoch()

@@ -25,7 +25,6 @@ import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
-import io.millrace.storage.recovery.RecoveryCase;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,9 +64,6 @@ public final class LocalPartitions implements ImageListener {
   /// errors and no other replica has all committed records; leaders that wait for the object store;
   /// and compacted followers that wait for the registration. They are retried with the next image.
   private final Set<TopicPartition> unopened = new TreeSet<>();
-
-  /// Replicas whose log was found in another directory than the one that they last followed in.
-  private final Set<TopicPartition> displaced = new HashSet<>();
 
   private volatile boolean hasUnopened;
   private volatile ClusterImage image = ClusterImage.EMPTY;
@@ -328,14 +324,8 @@ public final class LocalPartitions implements ImageListener {
           && !tryPrepareLeader(name, replica, placement)) {
         unopened.add(name);
       } else if (placement.leader() == brokerId) {
-        displaced.remove(name);
         roles.lead(name, replica, registration, config.get(BrokerKeys.MIN_INSYNC_REPLICAS));
-      } else if (replica.log().config().retention().isCompacting()
-          && !storage.assignments().isRegistered()) {
-        // Only the response to the registration says whether the disk was restored.
-        unopened.add(name);
       } else {
-        dropIfOutdated(replica, home.get(), placement);
         roles.follow(name, replica, registration);
       }
     } catch (LogDirectoryFailedException e) {
@@ -352,30 +342,6 @@ public final class LocalPartitions implements ImageListener {
         LOG.error("Cannot open the log of {}: {}", name, e.getMessage(), e);
       }
       reportUnopened(name, topic.id(), placement);
-    }
-  }
-
-  /// Empties an old compacted log before it first follows: one on a restored or returned disk, or
-  /// one from before the replica was assigned here again. The leader may have removed tombstones
-  /// since, and their keys would keep their old values here.
-  private void dropIfOutdated(Replica replica, LogDirectory home, Partition placement)
-      throws IOException {
-    PartitionLog log = replica.log();
-    boolean isDisplaced = displaced.remove(log.partition());
-    if ((isDisplaced
-            || placement.adding().contains(brokerId)
-            || storage.directories().isRolledBack(home.directoryId()))
-        && log.config().retention().isCompacting()
-        && !replica.hasFollowed()
-        && !placement.isComplete(brokerId)
-        && (placement.uncleanEpoch() <= log.latestEpoch()
-            || image.mirrors().isMirrored(log.topicId()))
-        && log.logEndOffset() > 0) {
-      LOG.info(
-          "{} is compacted and may have missed deletions, so all of it is copied again",
-          log.partition());
-      roles.end(log.partition());
-      replica.resetTo(0);
     }
   }
 
@@ -446,13 +412,7 @@ public final class LocalPartitions implements ImageListener {
       // The log starts too late. A follower also needs the earlier records.
       replica.resetTo(0);
     } else if (placement.leader() != brokerId) {
-      // The leader may have removed tombstones and markers of the records before old damage.
-      long lostFrom = log.damage().lostFrom();
-      boolean isOld =
-          lostFrom < log.view().segments().active().baseOffset()
-              || log.damage().cases().contains(RecoveryCase.SEGMENT_MISSING);
-      replica.truncateTo(
-          isOld && log.mayBeCompacted() ? Math.min(lostFrom, log.logStartOffset()) : lostFrom);
+      replica.truncateTo(log.damage().lostFrom());
     }
     log.damage().accept();
     return true;
@@ -482,9 +442,6 @@ public final class LocalPartitions implements ImageListener {
     return switch (storage.directories().homeOf(name, assigned)) {
       case LogDirectories.Home.Here here -> Optional.of(here.directory());
       case LogDirectories.Home.Elsewhere elsewhere -> {
-        if (!storage.directories().onlineIds().contains(assigned) && isLeftOver(name, topic.id())) {
-          displaced.add(name);
-        }
         storage.assignments().correct(topic.id(), name, assigned, elsewhere.directoryId());
         yield Optional.empty();
       }
@@ -565,7 +522,6 @@ public final class LocalPartitions implements ImageListener {
     roles.end(name);
     hosted.remove(name);
     unreadable.remove(name);
-    displaced.remove(name);
     unopened.remove(name);
     storage.moves().forget(name);
   }

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.ClusterHistory;
+import io.millrace.broker.fixture.ReplicaBatches;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.DiskBackup;
+import io.millrace.simulator.SimulatedDisk;
+import io.millrace.storage.file.LogNames;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -102,6 +107,48 @@ final class RestoredCompactedLogTest {
     assertThat(keys()).containsExactly("kept");
     assertThat(node.host().disk().content(ClusterFixture.DATA.resolve("millrace-rolled-back")))
         .isEmpty();
+  }
+
+  /// A replica that was added later has the value and its tombstone in its active segment.
+  @Test
+  void theKeyStaysDeletedInAReplicaWhoseActiveSegmentIsFoundShorter() {
+    createWithValue();
+    SimulatedCluster.Node node =
+        site.cluster.node(site.cluster.image().partition(NAME).orElseThrow().replicas().getLast());
+    Path log = ClusterFixture.DATA.resolve(NAME.toString());
+    Path first = log.resolve(LogNames.file(0, LogNames.LOG));
+    SimulatedDisk disk = node.host().disk();
+    byte[] withValue = disk.content(first).orElseThrow();
+    send("gone", null);
+    IntStream.range(0, 8).forEach(_ -> send("kept", "value"));
+    node.stop();
+    site.await(() -> !node.host().isUp());
+    disk.files(log).stream()
+        .filter(file -> String.valueOf(file.getFileName()).startsWith("0"))
+        .forEach(file -> disk.tamper(file, Optional.empty()));
+    disk.tamper(first, Optional.of(withValue));
+    node.restart();
+    site.await(site.cluster::isWhole);
+    site.pass(Duration.ofSeconds(10));
+
+    site.run(client -> client.admin().topics().lead(NAME, node.id()));
+    site.await(() -> site.leader(NAME.topic()) == node);
+    assertThat(keys()).containsExactly("kept");
+  }
+
+  /// The leader has kept the tombstone for it.
+  @Test
+  void aReplicaThatWasOnlyAwayKeepsItsLog() {
+    createWithValue();
+    SimulatedCluster.Node node =
+        site.cluster.node(site.cluster.image().partition(NAME).orElseThrow().replicas().getLast());
+    node.crash();
+    send("gone", null);
+    IntStream.range(0, 8).forEach(_ -> send("kept", "value"));
+    node.restart();
+    site.await(site.cluster::isWhole);
+
+    assertThat(ReplicaBatches.find(node, NAME).orElseThrow().log().truncations()).isZero();
   }
 
   private void assign(List<Integer> replicas) {

@@ -74,6 +74,9 @@ final class Compaction {
   private final long lastOffset;
   private int latestEpoch = -1;
 
+  /// The offset after the last tombstone or marker that was removed for its age.
+  private long purgedTo;
+
   /// Whether all records so far were past `retention.ms`.
   private boolean isExpired = true;
 
@@ -243,6 +246,7 @@ final class Compaction {
         }
       }
       Optional<Segment> written = target.finish();
+      log.reshaping().purged().raise(purgedTo);
       isDone = written.isEmpty() || swap.run(group, written.get());
       return isDone
           ? OptionalLong.of(written.orElse(group.getFirst()).sizeInBytes())
@@ -307,10 +311,16 @@ final class Compaction {
       return true;
     }
     // A record without a key predates compaction being enabled for the topic.
-    return !isExpired
-        && record.hasKey()
-        && record.offset() >= latest.get(record.buffer(), record.keyPosition(), record.keySize())
-        && (record.hasValue() || !areTombstonesOver);
+    boolean isLatest =
+        !isExpired
+            && record.hasKey()
+            && record.offset()
+                >= latest.get(record.buffer(), record.keyPosition(), record.keySize());
+    if (isLatest && !record.hasValue() && areTombstonesOver) {
+      purgedTo = record.offset() + 1;
+      return false;
+    }
+    return isLatest;
   }
 
   /// Returns the retained part of a transaction marker; null if nothing is retained.
@@ -335,6 +345,10 @@ final class Compaction {
     }
     Short epoch = markedEpochs.get(marker.producerId());
     boolean hasEpoch = epoch != null && epoch == marker.producerEpoch();
-    return isNeeded || hasEpoch || !isBeyondHorizon(batch) ? batch.slice() : null;
+    if (isNeeded || hasEpoch || !isBeyondHorizon(batch)) {
+      return batch.slice();
+    }
+    purgedTo = batch.nextOffset();
+    return null;
   }
 }

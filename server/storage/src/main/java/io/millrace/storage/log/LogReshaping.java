@@ -5,6 +5,7 @@ import io.millrace.host.DiskFullException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.checkpoint.CompactedOffset;
 import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.checkpoint.PurgedOffset;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.DamagedBatchException;
@@ -32,6 +33,7 @@ public final class LogReshaping {
   private final GuardedState guarded;
   private final LookUps lookUps;
   private final StartSnapshot startSnapshot;
+  private final PurgedOffset purged;
   private final CompactionHolds holds = new CompactionHolds();
 
   /// Taken before all other locks.
@@ -52,6 +54,7 @@ public final class LogReshaping {
     this.path = path;
     this.guarded = guarded;
     this.lookUps = lookUps;
+    this.purged = new PurgedOffset(home.host().disk(), path);
     this.startSnapshot = new StartSnapshot(home, path, guarded);
   }
 
@@ -152,6 +155,10 @@ public final class LogReshaping {
 
   public CompactionHolds holds() {
     return holds;
+  }
+
+  public PurgedOffset purged() {
+    return purged;
   }
 
   /// The offset up to which the log is compacted.

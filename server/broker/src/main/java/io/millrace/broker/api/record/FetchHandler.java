@@ -324,6 +324,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             .lastStableOffset(fetched.offsets().lastStable())
             .logStartOffset(fetched.offsets().logStart())
             .lostOffset(fetched.offsets().lost())
+            .purgedOffset(fetched.offsets().purged())
             .preferredReadReplica(fetched.preferredReadReplica())
             .records(fetched.records());
     if (!fetched.aborted().isEmpty()) {
