@@ -541,6 +541,23 @@ public final class LogDirectory implements Closeable {
 
   /// Deletes a log. Its directory is renamed at once, and its files are removed in the background.
   public void deleteLog(TopicPartition partition) throws IOException {
+    deleteOnlyLog(partition);
+    home.truncated().remove(partition, home.deletions());
+  }
+
+  /// Deletes a log that is in another directory now. Its damaged files and truncated records were
+  /// not copied, and stay here.
+  void deleteMovedLog(TopicPartition partition) throws IOException {
+    try {
+      home.truncated().keepQuarantined(partition, path.resolve(partition.toString()));
+    } catch (IOException e) {
+      Optional.ofNullable(logs.remove(partition)).ifPresent(PartitionLog::abandon);
+      throw e;
+    }
+    deleteOnlyLog(partition);
+  }
+
+  private void deleteOnlyLog(TopicPartition partition) throws IOException {
     home.failure().throwIfHappened();
     PartitionLog log = logs.remove(partition);
     if (log != null) {
@@ -558,7 +575,6 @@ public final class LogDirectory implements Closeable {
         loader.forgetDeparted(partition);
       }
     }
-    home.truncated().remove(partition, home.deletions());
     // Must follow the rename, which the next checkpoint makes durable: a directory that reappeared
     // would be mistaken for the next log with this name.
     checkpoints.noteGone(partition);

@@ -1,6 +1,8 @@
 package io.millrace.storage.directory;
 
 import io.millrace.host.DiskFullException;
+import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
@@ -8,6 +10,7 @@ import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,10 +137,11 @@ public final class LogMove {
     while (copy(PIECE_BYTES) > 0) {
       // Only the records appended since the copy caught up are missing.
     }
+    copyNotes();
     PartitionLog moved = target.adopt(copy, source.config());
     moved.inheritUndecided(copy);
     try {
-      from.deleteLog(source.partition());
+      from.deleteMovedLog(source.partition());
     } catch (IOException e) {
       // The next start sets aside what is left of the old log.
       LOG.warn("Cannot delete {}, which was moved to {}", source, moved, e);
@@ -149,6 +153,18 @@ public final class LogMove {
       LOG.debug("no space for the checkpoint after the move of {}", moved, e);
     }
     return moved;
+  }
+
+  /// Copies what the batches do not show: which of their gaps are losses or removed tombstones.
+  private void copyNotes() throws IOException {
+    long purgedTo = source.reshaping().purged().get();
+    if (purgedTo > 0) {
+      copy.reshaping().purged().raise(purgedTo);
+    }
+    List<OffsetRange> lost = source.damage().lostOffsets();
+    if (!lost.isEmpty()) {
+      LostOffsets.add(target.home().host().disk(), copy.path(), lost);
+    }
   }
 
   /// Cancels the move. The log stays where it is.

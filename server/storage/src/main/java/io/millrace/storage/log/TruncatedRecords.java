@@ -17,6 +17,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps the records that a follower truncates because its leader lacks them. Usually they were
 /// never acknowledged: the previous leader died before they were replicated. But a follower cannot
@@ -26,6 +28,8 @@ import java.util.function.Predicate;
 /// segment files, which `millrace log dump` and Kafka's tools read. It is removed with its
 /// partition, after the retention time of its topic, or after [#MAX_AGE].
 public final class TruncatedRecords {
+  private static final Logger LOG = LoggerFactory.getLogger(TruncatedRecords.class);
+
   static final Duration MAX_AGE = Duration.ofDays(30);
 
   private static final int COPY_BYTES = 256 << 10;
@@ -77,6 +81,23 @@ public final class TruncatedRecords {
             }
           }
         });
+  }
+
+  /// Takes the quarantined segments out of the directory of a log that is about to be deleted.
+  public void keepQuarantined(TopicPartition partition, Path log) throws IOException {
+    List<String> files =
+        disk.list(log).stream()
+            .filter(name -> name.contains(LogNames.LOG + LogNames.QUARANTINED))
+            .toList();
+    if (files.isEmpty()) {
+      return;
+    }
+    Path kept = fill(partition, _ -> {});
+    for (String name : files) {
+      disk.rename(log.resolve(name), kept.resolve(name));
+    }
+    disk.forceDirectory(kept);
+    LOG.warn("The damaged files of {} are in {} now: {}", partition, kept, files);
   }
 
   private void copyAll(List<Segment> segments, int position, Path file) throws IOException {

@@ -19,6 +19,8 @@ import io.millrace.storage.Fixture;
 import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.directory.LogDirectories.Home;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.AbortedTransaction;
@@ -268,5 +270,26 @@ final class LogMoveTest {
     assertThat(log.reshaping().holds().tombstonesFrom()).isEqualTo(5);
     move.cancel();
     assertThat(log.reshaping().holds().tombstonesFrom()).isEqualTo(CompactionHolds.NONE);
+  }
+
+  @Test
+  void aMoveKeepsWhatIsKnownOfLossesAndTombstones() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    append(log, batch(5, 100, 1));
+    log.damage().noteLost(new OffsetRange(1, 2));
+    log.reshaping().purged().raise(3);
+    String damaged = LogNames.file(0, LogNames.LOG + LogNames.QUARANTINED);
+    Files.writeString(log.path().resolve(damaged), "the only copy");
+    Path truncated = log.keepAside(0).orElseThrow();
+
+    var _ = LogMove.begin(log, first, second).finish();
+    reopen();
+
+    PartitionLog moved = Fixture.openLog(second, SMALL_SEGMENTS);
+    assertThat(moved.damage().lostOffsets()).containsExactly(new OffsetRange(1, 2));
+    assertThat(moved.reshaping().purged().get()).isEqualTo(3);
+    assertThat(truncated).exists();
+    assertThat(names(first))
+        .anyMatch(name -> Files.exists(first.path().resolve(name).resolve(damaged)));
   }
 }
