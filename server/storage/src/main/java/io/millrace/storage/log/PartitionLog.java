@@ -242,10 +242,12 @@ public final class PartitionLog {
     if (config().flushing().durability() == Durability.FSYNC) {
       return flushedOffset();
     }
+    return hasUnwrittenTail() ? flushedOffset() : Math.min(end, view.unflushedAbort());
+  }
+
+  private boolean hasUnwrittenTail() {
     Segment active = view.segments().active();
-    return active.file().writtenEnd() < active.sizeInBytes()
-        ? flushedOffset()
-        : Math.min(end, view.unflushedAbort());
+    return active.file().writtenEnd() < active.sizeInBytes();
   }
 
   /// The high watermark of this replica in the last checkpoint before the log was opened, or the

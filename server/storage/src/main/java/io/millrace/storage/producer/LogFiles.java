@@ -1,7 +1,9 @@
 package io.millrace.storage.producer;
 
 import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.segment.LinkedSegments;
 import io.millrace.storage.segment.OffsetIndex;
 import io.millrace.storage.segment.TimeIndex;
@@ -84,14 +86,7 @@ public final class LogFiles {
     LogNames.offset(name, LogNames.SNAPSHOT).ifPresent(snapshots::add);
     LogNames.offset(name, LogNames.LOG + LogNames.DELETED).ifPresent(deleted::add);
     if (name.endsWith(LogNames.LOG + LogNames.DELETED)) {
-      // Recovery needs only the name of a deleted segment.
-      if (LinkedSegments.contains(disk, directory, LogNames.offsetIn(name))) {
-        LinkedSegments.replace(disk, directory.resolve(name), 0);
-      } else {
-        try (Disk.File file = disk.open(directory.resolve(name), Disk.OpenMode.EXISTING)) {
-          file.truncate(0);
-        }
-      }
+      empty(name);
       hadLeftovers = true;
     } else if (name.endsWith(LogNames.DELETED)
         || name.endsWith(LogNames.TEMPORARY)
@@ -101,6 +96,22 @@ public final class LogFiles {
     } else if (name.endsWith(LogNames.SWAP)) {
       setAside(name);
       hadSwap = true;
+    }
+  }
+
+  /// Recovery needs only the name of a deleted segment. The file is replaced, because it may be a
+  /// hard link: to an imported directory, to truncated records, or to an operator's snapshot.
+  private void empty(String name) throws IOException {
+    Path path = directory.resolve(name);
+    try {
+      SmallFile.replaceLazily(disk, path, "");
+    } catch (DiskFullException e) {
+      if (LinkedSegments.contains(disk, directory, LogNames.offsetIn(name))) {
+        throw e;
+      }
+      try (Disk.File file = disk.open(path, Disk.OpenMode.EXISTING)) {
+        file.truncate(0);
+      }
     }
   }
 

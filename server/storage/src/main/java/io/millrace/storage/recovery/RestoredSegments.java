@@ -57,23 +57,33 @@ public final class RestoredSegments {
   /// it and the first records are restored.
   public static long restoreAll(Disk disk, Path directory, LogConfig config, long startOffset)
       throws IOException {
-    if (!disk.exists(directory.resolve(LostOffsets.FILE))) {
-      return startOffset; // Nothing was lost, so the directory need not be listed.
+    List<String> names =
+        disk.list(directory).stream().filter(name -> name.endsWith(LogNames.RESTORED)).toList();
+    if (names.isEmpty()) {
+      return startOffset;
     }
     long lostFrom = LostOffsets.beforeStart(disk, directory, startOffset);
     long start = startOffset;
     boolean isCompacted =
         config.retention().isCompacting() || CompactedOffset.read(disk, directory) > 0;
-    for (String name : disk.list(directory)) {
+    for (String name : names) {
       Long base = LogNames.offset(name, LogNames.LOG + LogNames.RESTORED).orElse(null);
-      if (base != null) {
-        List<OffsetRange> wanted =
-            isCompacted
-                ? LostOffsets.read(disk, directory).orElse(List.of())
-                : List.of(new OffsetRange(0, Long.MAX_VALUE));
-        for (OffsetRange restored :
-            new RestoredSegments(disk, directory, wanted)
-                .restoreFile(directory.resolve(name), base, isCompacted)) {
+      List<OffsetRange> wanted =
+          isCompacted
+              ? LostOffsets.read(disk, directory).orElse(List.of())
+              : List.of(new OffsetRange(0, Long.MAX_VALUE));
+      Path file = directory.resolve(name);
+      if (base == null) {
+        LOG.warn("{} is ignored: its name has to be that of a segment with .restored added", file);
+      } else if (wanted.isEmpty()) {
+        LOG.warn(
+            "{} is ignored, because its partition is compacted and lists no lost offsets here. Copy the file {} from the replica that has had the loss",
+            file,
+            LostOffsets.FILE);
+      } else {
+        RestoredSegments log = new RestoredSegments(disk, directory, wanted);
+        OffsetRange hidden = new OffsetRange(lostFrom < 0 ? startOffset : lostFrom, startOffset);
+        for (OffsetRange restored : log.restoreFile(file, base, hidden, isCompacted)) {
           if (lostFrom >= 0 && restored.to() > lostFrom) {
             start = Math.min(start, Math.max(lostFrom, restored.from()));
           }
@@ -87,11 +97,24 @@ public final class RestoredSegments {
   }
 
   /// Returns the offsets that the log has gained.
-  private List<OffsetRange> restoreFile(Path restored, long base, boolean isCompacted)
-      throws IOException {
+  ///
+  /// @param hidden the offsets by which a loss has raised the log start offset
+  private List<OffsetRange> restoreFile(
+      Path restored, long base, OffsetRange hidden, boolean isCompacted) throws IOException {
     List<OffsetRange> offsets = new ArrayList<>();
     for (long target : targets(restored, base)) {
       offsets.addAll(merge(restored, base, target));
+    }
+    if (offsets.isEmpty() && !hidden.isEmpty() && disk.exists(segment(base))) {
+      // A follower has its own segment until retention runs.
+      OffsetRange own =
+          new OffsetRange(
+              Math.max(base, hidden.from()), Math.min(endOfFile(segment(base), base), hidden.to()));
+      if (!own.isEmpty()) {
+        offsets.add(own);
+        markForScan();
+        LostOffsets.remove(disk, directory, offsets);
+      }
     }
     if (offsets.isEmpty()) {
       LOG.warn("{} has nothing that the log lacks, and is ignored", restored);
@@ -279,7 +302,7 @@ public final class RestoredSegments {
       }
       target.force();
     }
-    disk.open(directory.resolve(LogNames.BEING_TRUNCATED), Disk.OpenMode.CREATE_IF_MISSING).close();
+    markForScan();
     CompactedOffset.forget(disk, directory);
     // Later snapshots lack the restored batches, and may have their transactions open.
     LogFiles.listed(disk, directory).removeSnapshotsAbove(base);
@@ -289,5 +312,9 @@ public final class RestoredSegments {
     disk.delete(directory.resolve(LogNames.file(base, LogNames.TIME_INDEX)));
     disk.delete(directory.resolve(LogNames.file(base, LogNames.TRANSACTION_INDEX)));
     disk.forceDirectory(directory);
+  }
+
+  private void markForScan() throws IOException {
+    disk.open(directory.resolve(LogNames.BEING_TRUNCATED), Disk.OpenMode.CREATE_IF_MISSING).close();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.ConfigBuilder;
 import io.millrace.storage.Fixture;
+import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.Durability;
 import io.millrace.storage.file.LogConfig;
@@ -214,6 +215,59 @@ final class OperatorsFilesTest {
     try (LogDirectory directory = Fixture.open(data)) {
       assertThat(Fixture.openLog(directory, CONFIG).activeProducers())
           .noneMatch(producer -> producer.transactionStartOffset() >= 0);
+    }
+  }
+
+  @Test
+  void aStartLeavesTheHardLinksOfADeletedSegmentAsTheyAre() throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      append(directory, 1);
+      Fixture.copy(data, copy);
+    }
+    Path kept = Files.writeString(copy.resolve("kept"), "records");
+    Files.createLink(
+        Fixture.logFile(copy, 0).resolveSibling(LogNames.file(0, LogNames.LOG + LogNames.DELETED)),
+        kept);
+
+    assertThat(isDamaged(copy)).isFalse();
+    assertThat(kept).hasContent("records");
+  }
+
+  /// It has copied the gap from its leader, and so lists no loss.
+  @Test
+  void aFollowerTakesRestoredRecordsToo() throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      append(directory, 9);
+    }
+    Path file = Fixture.logFile(data, 3);
+    Path restored = file.resolveSibling(file.getFileName() + LogNames.RESTORED);
+    Files.move(file, copy.resolve("segment"));
+    try (LogDirectory directory = Fixture.open(data)) {
+      Fixture.openLog(directory, CONFIG).damage().accept();
+    }
+    Files.delete(file.resolveSibling(LostOffsets.FILE));
+    Files.move(copy.resolve("segment"), restored);
+
+    try (LogDirectory directory = Fixture.open(data)) {
+      assertThat(Fixture.readAll(Fixture.openLog(directory, CONFIG), 0, 10_000)).hasSize(9);
+    }
+    assertThat(restored).doesNotExist();
+  }
+
+  @Test
+  void aFollowerThatStillHasTheRestoredFirstSegmentServesItAgain() throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = append(directory, 9);
+      log.damage().noteLost(new OffsetRange(0, 3));
+      log.followLogStartOffset(3);
+    }
+    Path file = Fixture.logFile(data, 0);
+    Files.copy(file, file.resolveSibling(file.getFileName() + LogNames.RESTORED));
+
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      assertThat(log.logStartOffset()).isZero();
+      assertThat(log.damage().lostOffsets()).isEmpty();
     }
   }
 }
