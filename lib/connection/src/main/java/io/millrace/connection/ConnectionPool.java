@@ -1,5 +1,6 @@
 package io.millrace.connection;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
@@ -116,6 +117,17 @@ public final class ConnectionPool implements Closeable {
     return finish(of, connection, () -> connection.versions(deadline));
   }
 
+  /// Opens and authenticates a connection for a later call, unless one is idle.
+  public void ensureIdle(Net.Endpoint to, Deadline deadline) throws IOException {
+    ApiConnection reused = takeIdle(to);
+    if (reused != null) {
+      keep(to, reused);
+    } else {
+      ApiConnection connection = connect(to, deadline);
+      finish(to, connection, () -> connection.versions(deadline));
+    }
+  }
+
   /// Returns the nodes that have not responded to a request for at least `silence`.
   public List<Net.Endpoint> silentFor(Duration silence) {
     long before = nanos() - silence.toNanos();
@@ -149,6 +161,7 @@ public final class ConnectionPool implements Closeable {
 
   /// Runs the exchange, then returns the connection to the pool on success, or closes it on
   /// failure.
+  @CanIgnoreReturnValue
   private <T> T finish(Net.Endpoint to, ApiConnection connection, Exchange<T> exchange)
       throws IOException {
     boolean isGood = false;

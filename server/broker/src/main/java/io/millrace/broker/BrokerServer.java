@@ -333,7 +333,10 @@ public final class BrokerServer {
 
   private BrokerPeers connectToBrokers(ClusterMetadata metadata) throws IOException {
     return new BrokerPeers(
-        connect(config.network().nodes().brokers()), metadata, config.network().interBroker());
+        host,
+        connect(config.network().nodes().brokers()),
+        metadata,
+        config.network().interBroker());
   }
 
   private BrokerLifecycle lifecycle(Node node, ControllerPart controller, BrokerDisks disks) {

@@ -16,6 +16,7 @@ import io.millrace.cluster.metadata.MetadataFeed;
 import io.millrace.cluster.metadata.MetadataLogFactory;
 import io.millrace.cluster.metadata.QuorumDescriber;
 import io.millrace.cluster.peer.ControllerChannel;
+import io.millrace.cluster.peer.PeerCalls;
 import io.millrace.cluster.peer.QuorumChannel;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Clock;
@@ -94,7 +95,7 @@ final class ControllerPart implements Part {
     channel =
         new QuorumChannel(
             clock,
-            network,
+            new PeerCalls(host, network),
             runtime,
             this::answerOwn,
             () -> node.directories().metadata().state().hangs());

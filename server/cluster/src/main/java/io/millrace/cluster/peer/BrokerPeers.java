@@ -3,6 +3,7 @@ package io.millrace.cluster.peer;
 import io.millrace.connection.ApiConnection;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Deadline;
+import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.CommittedMetadata;
@@ -14,12 +15,14 @@ import java.net.UnknownHostException;
 /// [PeerConnections] to the addresses that are in the cluster's metadata.
 public final class BrokerPeers implements PeerConnections {
   private final ConnectionPool pool;
+  private final PeerCalls calls;
   private final CommittedMetadata metadata;
   private final String listener;
 
   /// @param listener the name of the inter-broker listener
-  public BrokerPeers(ConnectionPool pool, CommittedMetadata metadata, String listener) {
+  public BrokerPeers(Host host, ConnectionPool pool, CommittedMetadata metadata, String listener) {
     this.pool = pool;
+    this.calls = new PeerCalls(host, pool);
     this.metadata = metadata;
     this.listener = listener;
   }
@@ -27,8 +30,8 @@ public final class BrokerPeers implements PeerConnections {
   @Override
   public ApiMessage send(
       int brokerId, ApiKey api, short version, ApiMessage request, Deadline deadline)
-      throws IOException {
-    return pool.call(address(brokerId), api, version, request, deadline);
+      throws IOException, InterruptedException {
+    return calls.call(address(brokerId), api, version, request, deadline);
   }
 
   /// Opens a dedicated connection to a broker, which reuses one buffer for its responses.

@@ -1,6 +1,5 @@
 package io.millrace.cluster.peer;
 
-import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;
@@ -32,11 +31,11 @@ public final class QuorumChannel implements ControllerChannel {
   private static final Duration ATTEMPT = Duration.ofSeconds(2);
 
   /// The same for a heartbeat, which is cheap and must reach the next controller before this
-  /// broker's session expires there.
+  /// broker's session expires there. With a long session, an attempt has a quarter of that.
   private static final Duration HEARTBEAT_ATTEMPT = Duration.ofMillis(500);
 
   private final Clock clock;
-  private final ConnectionPool pool;
+  private final PeerCalls calls;
   private final ControllerRuntime controller;
   private final LocalController local;
   private final BooleanSupplier isViewStale;
@@ -58,13 +57,13 @@ public final class QuorumChannel implements ControllerChannel {
   ///   know the leader
   public QuorumChannel(
       Clock clock,
-      ConnectionPool pool,
+      PeerCalls calls,
       ControllerRuntime controller,
       LocalController local,
       BooleanSupplier isViewStale) {
     this.isViewStale = isViewStale;
     this.clock = clock;
-    this.pool = pool;
+    this.calls = calls;
     this.controller = controller;
     this.local = local;
   }
@@ -73,9 +72,10 @@ public final class QuorumChannel implements ControllerChannel {
   public ApiMessage send(ApiKey api, short version, ApiMessage request, Deadline deadline)
       throws ControllerUnavailableException, InterruptedException {
     String lastProblem = "none is known";
+    long totalNanos = deadline.remainingNanos(clock.nanos());
     while (true) {
       try {
-        Deadline limit = attempt(api).earlier(deadline);
+        Deadline limit = attempt(api, totalNanos).earlier(deadline);
         Optional<ApiMessage> response =
             api == ApiKey.BROKER_HEARTBEAT
                 ? beat(version, request, limit)
@@ -104,7 +104,7 @@ public final class QuorumChannel implements ControllerChannel {
     Optional<Net.Endpoint> leader = leader();
     return leader.isEmpty()
         ? Optional.empty()
-        : Optional.of(pool.call(leader.get(), api, version, request, deadline));
+        : Optional.of(calls.call(leader.get(), api, version, request, deadline));
   }
 
   /// A voter learns of a new leader only after it has written the new term, which a slow disk
@@ -129,11 +129,11 @@ public final class QuorumChannel implements ControllerChannel {
 
   /// Heartbeats must continue, or the partitions that only this broker has would lose their leader.
   private ApiMessage beatAtAnyVoter(short version, ApiMessage request, Deadline deadline)
-      throws IOException {
+      throws IOException, InterruptedException {
     List<Net.Endpoint> all = voters;
     Net.Endpoint voter = all.get(Math.floorMod(guesses.get(), all.size()));
     try {
-      ApiMessage response = pool.call(voter, ApiKey.BROKER_HEARTBEAT, version, request, deadline);
+      ApiMessage response = calls.call(voter, ApiKey.BROKER_HEARTBEAT, version, request, deadline);
       if (isNotController(response)) {
         throw new IOException(voter + " is not the controller");
       }
@@ -145,9 +145,10 @@ public final class QuorumChannel implements ControllerChannel {
   }
 
   /// The timeout of one attempt. Only idempotent requests are retried.
-  private Deadline attempt(ApiKey api) {
+  private Deadline attempt(ApiKey api, long totalNanos) {
     return switch (api) {
-      case BROKER_HEARTBEAT -> clock.deadlineIn(HEARTBEAT_ATTEMPT);
+      case BROKER_HEARTBEAT ->
+          clock.deadlineIn(Duration.ofNanos(Math.max(HEARTBEAT_ATTEMPT.toNanos(), totalNanos / 4)));
       case BROKER_REGISTRATION, CONTROLLER_REGISTRATION, ALTER_PARTITION, ALLOCATE_PRODUCER_IDS ->
           clock.deadlineIn(ATTEMPT);
       default -> Deadline.NEVER;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.cluster.peer;
+
+import org.jspecify.annotations.NullMarked;
