@@ -48,6 +48,13 @@ final class QuorumRpc implements RaftServerRpc {
   /// The backoff after a failure that the engine would retry immediately.
   static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
+  /// A request gets one more timeout for each such part. A voter that catches up behind a slow link
+  /// would otherwise be sent the same megabytes for ever.
+  private static final int BYTES_PER_TIMEOUT = 512 << 10;
+
+  /// The backoff while a damaged snapshot is replaced.
+  private static final Duration DAMAGE_PAUSE = Duration.ofSeconds(2);
+
   private final RaftServer server;
   private final Wiring wiring;
   private final ConcurrentMap<RaftPeerId, Voter> voters = new ConcurrentHashMap<>();
@@ -82,6 +89,9 @@ final class QuorumRpc implements RaftServerRpc {
 
     /// Makes this node step down in `epoch`, without waiting.
     void resign(int epoch);
+
+    /// Throws if the snapshot up to the entry `index` is damaged, and has another one written.
+    void verifySnapshot(long index) throws IOException;
 
     /// Called when the configuration of the quorum may have changed.
     void onConfiguration() throws IOException;
@@ -226,6 +236,9 @@ final class QuorumRpc implements RaftServerRpc {
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
+    if (request.getSnapshotChunk().getDone()) {
+      verifySnapshot(request);
+    }
     ByteBuffer answer;
     try {
       answer = call(RpcMessage.INSTALL_SNAPSHOT, request.getServerRequest(), request);
@@ -238,6 +251,16 @@ final class QuorumRpc implements RaftServerRpc {
     InstallSnapshotReplyProto reply = InstallSnapshotReplyProto.parseFrom(answer);
     checkTerm(request.getServerRequest(), request.getLeaderTerm(), reply.getTerm());
     return reply;
+  }
+
+  /// With the last chunk, a voter replaces its own snapshot. It could not start from a damaged one.
+  private void verifySnapshot(InstallSnapshotRequestProto request) throws IOException {
+    try {
+      wiring.verifySnapshot(request.getSnapshotChunk().getTermIndex().getIndex());
+    } catch (IOException e) {
+      pause(DAMAGE_PAUSE);
+      throw e;
+    }
   }
 
   private void pause(Duration duration) throws InterruptedIOException {
@@ -273,14 +296,24 @@ final class QuorumRpc implements RaftServerRpc {
     Voter voter = addressee(header);
     checkOpen();
     wiring.keepVote();
+    int size = request.getSerializedSize();
     Duration timeout =
-        kind == RpcMessage.INSTALL_SNAPSHOT ? wiring.timeout().multipliedBy(10) : wiring.timeout();
+        wiring
+            .timeout()
+            .multipliedBy(kind == RpcMessage.INSTALL_SNAPSHOT ? 10 : 1 + size / BYTES_PER_TIMEOUT);
     try {
       return RpcMessage.answered(
           wiring
               .transport()
               .call(voter, RpcMessage.request(kind, request), wiring.clock().deadlineIn(timeout)));
     } catch (SocketTimeoutException e) {
+      if (size >= BYTES_PER_TIMEOUT) {
+        LOG.warn(
+            "Voter {} has not taken {} bytes of metadata in {} ms, and gets them again. If its link is that slow, raise controller.quorum.election.timeout.ms",
+            voter.nodeId(),
+            size,
+            timeout.toMillis());
+      }
       // In Java this exception is an InterruptedIOException, which the engine mistakes for its own
       // cancellation of the call. It would then replace this voter's appender with one that does
       // not notice a later term of the voter.

@@ -51,6 +51,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private final Addresses addresses;
   private final QuorumTransport transport;
   private final VoteShadow shadow;
+  private final SnapshotFiles snapshots;
   private final Founders founders;
   private final Witnesses witnesses;
   private final Followers followers = new Followers();
@@ -83,6 +84,7 @@ public final class RatisMetadataLog implements MetadataLog {
     this.addresses = new Addresses(settings);
     this.transport = new MovedVoters(transport, this::withCurrentAddress);
     this.shadow = shadow;
+    this.snapshots = new SnapshotFiles(host);
     this.founders = founders;
     this.witnesses =
         new Witnesses(
@@ -168,6 +170,22 @@ public final class RatisMetadataLog implements MetadataLog {
     @Override
     public boolean isOpen() {
       return isOpen;
+    }
+
+    @Override
+    public void verifySnapshot(long index) throws IOException {
+      try {
+        snapshots.verify(index);
+      } catch (IOException e) {
+        LOG.warn(
+            "A snapshot of the metadata is not sent to another voter. It is replaced from memory once a later change is committed: {}",
+            e.getMessage());
+        RunningEngine current = running;
+        if (current != null) {
+          current.requestSnapshot();
+        }
+        throw e;
+      }
     }
 
     @Override
@@ -311,7 +329,7 @@ public final class RatisMetadataLog implements MetadataLog {
     FollowerDelivery newHandOver = new FollowerDelivery(follower);
     Leader newLeader = new Leader(host, newHandOver, callbacks);
     LogStateMachine machine =
-        new LogStateMachine(newHandOver, newLeader, followers, new SnapshotFiles(host), callbacks);
+        new LogStateMachine(newHandOver, newLeader, followers, snapshots, callbacks);
     handOver = newHandOver;
     leader = newLeader;
     handOverTask = newHandOver.start(host.tasks());

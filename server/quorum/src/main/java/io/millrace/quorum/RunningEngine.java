@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -29,6 +30,8 @@ final class RunningEngine {
 
   /// How long the engine may take to step down. It waits up to 5 s for its own threads to end.
   private static final Duration RESIGN_LIMIT = Duration.ofSeconds(10);
+
+  private static final Duration SNAPSHOT_LIMIT = Duration.ofMinutes(1);
 
   private final RaftServer server;
   private final RaftGroupId group;
@@ -75,6 +78,14 @@ final class RunningEngine {
     return server.transferLeadershipAsync(
         new TransferLeadershipRequest(
             client, id(), group, callIds.incrementAndGet(), heir, limit.toMillis()));
+  }
+
+  /// Has a snapshot written soon, unless the last one covers all entries.
+  void requestSnapshot() throws IOException {
+    var _ =
+        server.snapshotManagementAsync(
+            SnapshotManagementRequest.newCreate(
+                client, id(), group, callIds.incrementAndGet(), SNAPSHOT_LIMIT.toMillis(), 1));
   }
 
   /// Makes this node step down in `epoch`. Returns whether it no longer leads.

@@ -140,15 +140,32 @@ final class SnapshotFiles implements StateMachineStorage {
       return null;
     }
     Path path = newest.getFile().getPath();
-    ByteBuffer bytes;
     try (Disk.File file = host.disk().open(path, Disk.OpenMode.EXISTING)) {
       file.force();
+    }
+    host.disk().forceDirectory(directory());
+    host.disk().forceDirectory(Objects.requireNonNull(directory().getParent()));
+    return read(path);
+  }
+
+  /// Throws if the snapshot up to the entry `index` is damaged or gone. Any thread may call it.
+  void verify(long index) throws IOException {
+    String prefix = String.format(Locale.ROOT, "%020d-", index);
+    String name =
+        host.disk().list(directory()).stream()
+            .filter(each -> each.startsWith(prefix) && each.endsWith(SUFFIX))
+            .findAny()
+            .orElseThrow(() -> new IOException("the snapshot up to entry " + index + " is gone"));
+    var _ = read(directory().resolve(name));
+  }
+
+  private Loaded read(Path path) throws IOException {
+    ByteBuffer bytes;
+    try (Disk.File file = host.disk().openReadOnly(path)) {
       bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
       file.read(bytes, 0);
       bytes.flip();
     }
-    host.disk().forceDirectory(directory());
-    host.disk().forceDirectory(Objects.requireNonNull(directory().getParent()));
     if (bytes.remaining() >= HEADER_SIZE && bytes.getInt(HEADER_SIZE - 4) == checksum(bytes)) {
       LaterFormatException.check(path, bytes.getInt(4), VERSION);
     }

@@ -31,6 +31,7 @@ final class CuttableNetwork {
   private final AtomicInteger unansweredCount = new AtomicInteger();
   private final AtomicInteger snapshotCount = new AtomicInteger();
   private volatile boolean losesEntries;
+  private volatile long bytesPerSecond = Long.MAX_VALUE;
   private volatile String domain = "";
 
   CuttableNetwork(Clock clock) {
@@ -93,6 +94,11 @@ final class CuttableNetwork {
     losesEntries = true;
   }
 
+  /// Requests get no response if they would take longer than their timeout at this rate.
+  void limitTo(long rate) {
+    bytesPerSecond = rate;
+  }
+
   void heal() {
     losesEntries = false;
     cut.clear();
@@ -119,7 +125,10 @@ final class CuttableNetwork {
       if (losesEntries && RpcMessage.kind(message) == RpcMessage.APPEND_ENTRIES) {
         throw new IOException("lost");
       }
-      if (silent.contains(new Link(from, to.nodeId()))) {
+      boolean isTooLarge =
+          message.remaining() * 1_000_000_000L / bytesPerSecond
+              > deadline.remainingNanos(clock.nanos());
+      if (isTooLarge || silent.contains(new Link(from, to.nodeId()))) {
         clock.sleep(Duration.ofNanos(deadline.remainingNanos(clock.nanos())));
         unansweredCount.incrementAndGet();
         throw new SocketTimeoutException("no answer in time"); // as the broker's connections do

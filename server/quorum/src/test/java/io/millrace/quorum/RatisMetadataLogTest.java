@@ -10,8 +10,11 @@ import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,6 +144,49 @@ class RatisMetadataLogTest {
       quorum.assertAllEqual();
       // The installed snapshot is enough to start from.
       quorum.kill(away);
+      quorum.start(away, TestQuorum.voters(1, 2, 3));
+      quorum.assertAllEqual();
+    }
+  }
+
+  @Test
+  void aLeaderReplacesItsDamagedSnapshotAndDoesNotSendIt() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.startAll(1, 2, 3);
+      quorum.commit("first");
+      int away = quorum.leader().id() % 3 + 1;
+      quorum.kill(away);
+      for (int i = 0; i < 45; i++) {
+        quorum.commit("r" + i, 20, 30_000);
+      }
+      try (var files = Files.walk(directory)) {
+        for (Path file : files.filter(each -> each.toString().endsWith(".snapshot")).toList()) {
+          try (FileChannel snapshot = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            snapshot.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), snapshot.size() / 2);
+          }
+        }
+      }
+      quorum.commit("later");
+
+      TestQuorum.Node back = quorum.start(away, TestQuorum.voters(1, 2, 3));
+      quorum.assertAllEqual();
+      assertThat(back.recorder().snapshots()).isPositive();
+    }
+  }
+
+  /// A megabyte a second, so the backlog takes several times the timeout of a small request.
+  @Test
+  void aVoterCatchesUpOverASlowLink() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.startAll(1, 2, 3);
+      quorum.commit("first");
+      int away = quorum.leader().id() % 3 + 1;
+      quorum.kill(away);
+      for (int i = 0; i < 5; i++) {
+        quorum.commit("r" + i, 20, 30_000);
+      }
+      quorum.network.limitTo(1 << 20);
+
       quorum.start(away, TestQuorum.voters(1, 2, 3));
       quorum.assertAllEqual();
     }
