@@ -2,6 +2,7 @@ package io.millrace.broker.replicas;
 
 import io.millrace.cluster.peer.PeerConnections;
 import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -35,6 +36,7 @@ record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log) {
   private static final int FETCH_BYTES = 1 << 20;
   private static final int DOWNLOAD_WAIT_MS = 1_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration QUOTA_CHECK = Duration.ofMillis(100);
 
   /// The replica id with which a follower tells its log end offset.
   private static final int DEBUGGING_CONSUMER = -2;
@@ -153,21 +155,39 @@ record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log) {
                         .build()))
             .build();
     try {
-      FetchResponse response =
-          (FetchResponse)
-              peers.send(id, ApiKey.FETCH, FETCH_VERSION, request, clock.deadlineIn(TIMEOUT));
-      List<FetchResponse.PartitionData> partitions = new ArrayList<>();
-      response.responses().forEach(topic -> partitions.addAll(topic.partitions()));
-      return partitions.isEmpty()
-          ? new Answer.Unknown()
-          : answer(partitions.getFirst(), missing, isTiered);
+      while (!log.home().damages().isClosed()) {
+        FetchResponse response =
+            (FetchResponse)
+                peers.send(id, ApiKey.FETCH, FETCH_VERSION, request, clock.deadlineIn(TIMEOUT));
+        List<FetchResponse.PartitionData> partitions = new ArrayList<>();
+        response.responses().forEach(topic -> partitions.addAll(topic.partitions()));
+        Answer answer =
+            partitions.isEmpty() ? new Answer.Unknown() : answer(partitions.getFirst(), missing);
+        awaitQuota(response.throttleTimeMs());
+        if (response.throttleTimeMs() <= 0 || !(answer instanceof Answer.Unknown)) {
+          return answer;
+        }
+      }
+      return new Answer.Unknown();
     } catch (IOException e) {
       LOG.debug("Broker {} did not return records of {}", id, log.partition(), e);
       return new Answer.Unknown();
     }
   }
 
-  private Answer answer(FetchResponse.PartitionData data, OffsetRange missing, boolean isTiered)
+  /// Without authentication between nodes, the quotas of clients apply to these fetches.
+  private void awaitQuota(int throttleMs) throws InterruptedException {
+    if (throttleMs > 0) {
+      LOG.info(
+          "A quota of broker {} delays the repair of {} by {} ms", id, log.partition(), throttleMs);
+      Deadline end = clock.deadlineIn(Duration.ofMillis(throttleMs));
+      while (!clock.isPast(end) && !log.home().damages().isClosed()) {
+        clock.sleep(QUOTA_CHECK);
+      }
+    }
+  }
+
+  private Answer answer(FetchResponse.PartitionData data, OffsetRange missing)
       throws InterruptedException {
     ErrorCode error = ErrorCode.forCode(data.errorCode());
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
@@ -191,9 +211,8 @@ record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log) {
     if (data.records() instanceof RecordData.Buffer buffer && buffer.sizeInBytes() > 0) {
       return new Answer.Batches(buffer.bytes());
     }
-    // A replica also responds without records while it downloads them from the store.
-    return !isTiered && data.highWatermark() >= missing.to()
-        ? new Answer.None()
-        : new Answer.Unknown();
+    // A replica without records at these offsets sends its next batch. An empty response comes
+    // from a quota or a download, and proves nothing.
+    return new Answer.Unknown();
   }
 }

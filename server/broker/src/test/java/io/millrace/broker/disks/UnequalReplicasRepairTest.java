@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.ReplicaBatches;
 import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.connection.ConnectionPool;
+import io.millrace.host.Deadline;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.AlterClientQuotasRequest;
+import io.millrace.protocol.message.AlterClientQuotasResponse;
+import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.protocol.record.RecordBatches;
@@ -112,6 +117,53 @@ final class UnequalReplicasRepairTest {
     site.run(client -> client.admin().topics().trim(Map.of(NAME, 3L)));
     damage(leader, 1, 4);
     assertThat(repair(leader)).isEqualTo("d e f");
+  }
+
+  /// The repair takes several fetches, each of which exceeds the quota.
+  @Test
+  void aThrottledResponseIsNoProofOfAGap() {
+    SimulatedCluster.Node leader = write(Map.of(), "a b c d e f g h i j k").getFirst();
+    setDefaultQuota(leader, false);
+    damage(leader, 1, 9);
+    site.simulation.run(leader.host(), "report", () -> log(leader).home().damages().add(NAME, 0));
+    site.pass(Duration.ofMinutes(1));
+    setDefaultQuota(leader, true);
+
+    assertThat(repair(leader)).isEqualTo("a b c d e f g h i j k");
+  }
+
+  private void setDefaultQuota(SimulatedCluster.Node at, boolean removes) {
+    var quota =
+        AlterClientQuotasRequest.EntryData.builder()
+            .entity(
+                List.of(
+                    AlterClientQuotasRequest.EntityData.builder()
+                        .entityType("client-id")
+                        .entityName(null)
+                        .build()))
+            .ops(
+                List.of(
+                    AlterClientQuotasRequest.OpData.builder()
+                        .key("consumer_byte_rate")
+                        .value(10)
+                        .remove(removes)
+                        .build()));
+    var request = AlterClientQuotasRequest.builder().entries(List.of(quota.build())).build();
+    site.run(
+        _ -> {
+          try (ConnectionPool pool = new ConnectionPool(site.host, "admin", 1 << 20)) {
+            var response =
+                (AlterClientQuotasResponse)
+                    pool.call(
+                        at.address(),
+                        ApiKey.ALTER_CLIENT_QUOTAS,
+                        (short) 1,
+                        request,
+                        Deadline.NEVER);
+            assertThat(response.entries().getFirst().errorCode()).isZero();
+          }
+        });
+    site.pass(Duration.ofSeconds(1));
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.millrace.listeners.quota;
 
+import static io.millrace.listeners.net.ClientConnection.NODE_CLIENT_ID;
+
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.listeners.login.Principal;
@@ -111,7 +113,10 @@ final class MeteredRequest implements Usage {
   /// A default user quota also matches the user that brokers authenticate as.
   private boolean isOfBroker(ApiMessage request) {
     return switch (request) {
-      case FetchRequest fetch -> Followers.idOf(fetch) >= 0;
+      // A repair reads another replica as a consumer.
+      case FetchRequest fetch ->
+          Followers.idOf(fetch) >= 0
+              || (principal.hasNodeRights() && context.clientId().startsWith(NODE_CLIENT_ID));
       case WriteTxnMarkersRequest _,
           InitializeShareGroupStateRequest _,
           ReadShareGroupStateRequest _,
