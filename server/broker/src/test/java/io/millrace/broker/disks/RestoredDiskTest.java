@@ -252,4 +252,25 @@ final class RestoredDiskTest {
       }
     }
   }
+
+  @Test
+  void aSingleNodeThatHasRunWithOneOfItsDisksIsNotTakenForRestored() {
+    List<Path> disks = List.of(DATA.resolve("first"), DATA.resolve("second"));
+    try (ClusterFixture alone =
+        new ClusterFixture(1, 1, 0, disks, Map.of(), SimulatedCluster.Seams.NONE)) {
+      Node node = alone.cluster.node(1);
+      for (int count : List.of(2, 2, 1, 1, 2)) {
+        alone.cluster.set(
+            "log.dirs",
+            String.join(",", disks.subList(0, count).stream().map(Path::toString).toList()));
+        node.start();
+        alone.await(node::isServing);
+        alone.pass(Duration.ofSeconds(10));
+        node.stop();
+        alone.await(() -> !node.host().isUp());
+        node.host().restart();
+      }
+      assertThat(node.host().deaths()).isZero();
+    }
+  }
 }

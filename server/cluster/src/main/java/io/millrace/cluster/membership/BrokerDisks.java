@@ -112,7 +112,7 @@ public final class BrokerDisks {
         isTrusted || (isKnown && !usesStamps)
             ? List.of()
             : List.copyOf(directories.topicIds(MAX_HELD_TOPICS)),
-        isTrusted || isUnstamped ? Map.of() : recordedStamps());
+        isTrusted || isUnstamped || !usesStamps ? Map.of() : recordedStamps());
   }
 
   /// Stamps the directories, so that every copy from before this registration is recognised.
@@ -136,6 +136,9 @@ public final class BrokerDisks {
       directories.stamp(
           old -> beginsAnew ? brokerEpoch : Math.max(old, brokerEpoch),
           old -> beginsAnew ? DirectoryStatus.NO_STAMP : old);
+    } else if (recordedStamps().values().stream().anyMatch(stamp -> stamp >= 0)) {
+      // The node has had a second directory. The metadata has just forgotten its stamps.
+      directories.stamp(old -> old, _ -> DirectoryStatus.NO_STAMP);
     }
     isTrusted = false;
     isUnstamped = false;
