@@ -26,7 +26,7 @@ final class Loan extends SharedReader.Member {
     boolean isOpenForRequests();
   }
 
-  private record Held(ResponseSlot slot, Reply reply) {}
+  private record Held(ResponseSlot slot, Reply reply, long heapBytes) {}
 
   private final SharedReader reader;
   private final Poller.Source source;
@@ -42,6 +42,7 @@ final class Loan extends SharedReader.Member {
   private boolean isBlocking;
   private boolean goesOn = true;
   private long requestCount;
+  private long heldBytes;
   private volatile boolean hasReplies;
   private @Nullable Throwable failure;
 
@@ -107,7 +108,12 @@ final class Loan extends SharedReader.Member {
       stepAside();
       return false;
     }
-    return reply instanceof Reply.Silent || held.add(new Held(slot, reply));
+    if (!(reply instanceof Reply.Silent)) {
+      long bytes = reply instanceof Reply.Later(Reply.Answer answer) ? answer.heapBytes() : 0;
+      held.add(new Held(slot, reply, bytes));
+      heldBytes += bytes;
+    }
+    return true;
   }
 
   /// Makes the calling task that of this connection alone, for the rest of its request.
@@ -161,7 +167,7 @@ final class Loan extends SharedReader.Member {
       for (ByteBuffer frame = frames.poll(); frame != null; frame = frames.poll()) {
         if (!suits(frame)
             || !requests.isOpenForRequests()
-            || held.size() >= ResponseQueue.MAX_OWED) {
+            || responses.isFull(held.size(), heldBytes)) {
           frames.unread(frame);
           return false;
         }
@@ -184,6 +190,7 @@ final class Loan extends SharedReader.Member {
       if (reply instanceof Reply.Later(Reply.Answer answer) && !answer.isReadyOrNotifies(onReady)) {
         break;
       }
+      heldBytes -= held.element().heapBytes();
       writer.add(
           held.remove().slot(),
           reply instanceof Reply.Later(Reply.Answer answer)

@@ -36,8 +36,8 @@ final class ResponseQueue {
 
   private static final int MAX_PER_WRITE = 16;
 
-  /// The heap that finished responses may take while they wait for an unfinished one. The reading
-  /// task waits once they exceed it.
+  /// The heap that outstanding replies may take, or less on a node with many connections. The
+  /// reading task waits once they exceed it.
   static final long MAX_OWED_BYTES = 1 << 20;
 
   private final Net.Connection socket;
@@ -87,7 +87,7 @@ final class ResponseQueue {
     Finished finished = new Finished(ResponseWriter.encode(slot, response));
     lock.lock();
     try {
-      return enqueue(finished, finished.encoded.heapBytes());
+      return enqueue(finished);
     } finally {
       lock.unlock();
     }
@@ -97,7 +97,7 @@ final class ResponseQueue {
   boolean sendLater(ResponseSlot slot, Reply.Answer answer) throws InterruptedException {
     lock.lock();
     try {
-      return enqueue(new Awaited(slot, answer), 0);
+      return enqueue(new Awaited(slot, answer, answer.heapBytes()));
     } finally {
       lock.unlock();
     }
@@ -178,10 +178,10 @@ final class ResponseQueue {
   }
 
   @GuardedBy("lock")
-  private boolean enqueue(Owed reply, long heapBytes) throws InterruptedException {
+  private boolean enqueue(Owed reply) throws InterruptedException {
     boolean isOwed = false;
     try {
-      while ((owed.size() >= MAX_OWED || owedBytes > MAX_OWED_BYTES) && !abandoned) {
+      while (isFull(owed.size(), owedBytes) && !abandoned) {
         changed.await();
       }
       isOwed = !abandoned && owed.add(reply);
@@ -193,7 +193,7 @@ final class ResponseQueue {
     if (!isOwed) {
       return false;
     }
-    owedBytes += heapBytes;
+    owedBytes += reply.heapBytes();
     if (!writerStarted) {
       writerStarted = true;
       startWriter();
@@ -201,6 +201,11 @@ final class ResponseQueue {
       changed.signalAll();
     }
     return true;
+  }
+
+  /// Whether a connection with so many outstanding replies has to wait with its next request.
+  boolean isFull(int count, long heapBytes) {
+    return count >= MAX_OWED || heapBytes > writer.maxOwedBytes();
   }
 
   /// Has a platform thread write from the next response on.
@@ -253,17 +258,13 @@ final class ResponseQueue {
   private void writeFrom(Owed first) throws IOException, InterruptedException {
     List<ResponseWriter.Encoded> ready = new ArrayList<>();
     int count = 0;
-    long heapBytes = 0;
     Owed last = first;
     try {
       for (Owed next = first; next != null; next = readyAt(count)) {
         switch (next) {
           case Awaited awaited ->
               ready.add(ResponseWriter.encode(awaited.slot, awaited.answer.await()));
-          case Finished finished -> {
-            ready.add(finished.take());
-            heapBytes += finished.encoded.heapBytes();
-          }
+          case Finished finished -> ready.add(finished.take());
         }
         count++;
         last = next;
@@ -275,7 +276,7 @@ final class ResponseQueue {
     } finally {
       ready.forEach(ResponseWriter.Encoded::close);
     }
-    remove(isStream(last) && tryContinue(last, count) ? count - 1 : count, heapBytes);
+    remove(isStream(last) && tryContinue(last, count) ? count - 1 : count);
   }
 
   private static boolean isStream(Owed reply) {
@@ -315,13 +316,12 @@ final class ResponseQueue {
     return found instanceof Awaited awaited && !awaited.answer.isReady() ? null : found;
   }
 
-  private void remove(int count, long heapBytes) {
+  private void remove(int count) {
     lock.lock();
     try {
       for (int i = 0; i < count; i++) {
-        owed.poll();
+        owedBytes -= owed.remove().heapBytes();
       }
-      owedBytes -= heapBytes;
       changed.signalAll();
     } finally {
       lock.unlock();
@@ -330,10 +330,12 @@ final class ResponseQueue {
 
   /// A response that waits for its turn.
   private sealed interface Owed {
+    long heapBytes();
+
     void abandon();
   }
 
-  private record Awaited(ResponseSlot slot, Reply.Answer answer) implements Owed {
+  private record Awaited(ResponseSlot slot, Reply.Answer answer, long heapBytes) implements Owed {
     @Override
     public void abandon() {
       answer.abandon();
@@ -348,6 +350,11 @@ final class ResponseQueue {
 
     Finished(ResponseWriter.Encoded encoded) {
       this.encoded = encoded;
+    }
+
+    @Override
+    public long heapBytes() {
+      return encoded.heapBytes();
     }
 
     ResponseWriter.Encoded take() throws IOException {

@@ -4,7 +4,7 @@ import io.millrace.storage.file.BufferPool;
 import java.nio.ByteBuffer;
 
 /// Buffers outside the heap in which the parts of a response are joined for one write. A connection
-/// holds one only while it sends.
+/// holds one only while it sends. Also the bounds of the heap that unsent responses take.
 final class SendBuffers {
   static final int BYTES = 256 << 10;
 
@@ -17,6 +17,8 @@ final class SendBuffers {
       new BufferPool(MAX_BUFFERS, () -> ByteBuffer.allocateDirect(BYTES));
 
   private final LargeResponses large;
+  private final long maxLargeBytes;
+  private volatile long maxOwedBytes = ResponseQueue.MAX_OWED_BYTES;
 
   /// The objects of a response take about twice its bytes again.
   SendBuffers() {
@@ -24,7 +26,19 @@ final class SendBuffers {
   }
 
   SendBuffers(long maxLargeBytes) {
+    this.maxLargeBytes = maxLargeBytes;
     large = new LargeResponses(maxLargeBytes);
+  }
+
+  /// The heap that the waiting replies of one connection may take before it is not read from.
+  long maxOwedBytes() {
+    return maxOwedBytes;
+  }
+
+  /// Divides the heap for waiting replies anew. Without pipelining, a connection needs only one.
+  void shareAmong(int connections) {
+    maxOwedBytes =
+        Math.min(ResponseQueue.MAX_OWED_BYTES, 2 * maxLargeBytes / Math.max(1, connections));
   }
 
   LargeResponses large() {

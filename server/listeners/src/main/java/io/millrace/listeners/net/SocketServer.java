@@ -111,6 +111,12 @@ public final class SocketServer {
     }
   }
 
+  @GuardedBy("lock")
+  private void noteCount() {
+    shared.sendBuffers().shareAmong(connections.size());
+    onCount.accept(connections.size());
+  }
+
   /// Closes the connections of a listener.
   public void closeAll(String listener) {
     List<ClientConnection> open = new ArrayList<>();
@@ -333,7 +339,7 @@ public final class SocketServer {
                 "requests of " + socket.remote(),
                 () -> serveUntilClosed(connection, name));
     connections.put(connection, new Served(name, task));
-    onCount.accept(connections.size());
+    noteCount();
   }
 
   private void serveUntilClosed(ClientConnection connection, String name)
@@ -344,7 +350,7 @@ public final class SocketServer {
       lock.lock();
       try {
         connections.remove(connection);
-        onCount.accept(connections.size());
+        noteCount();
         admission.leave(name, connection.remote().host());
       } finally {
         lock.unlock();

@@ -114,6 +114,11 @@ public sealed interface Reply {
       return true;
     }
 
+    /// An estimate of the heap that the reply takes while it waits.
+    default long heapBytes() {
+      return 800;
+    }
+
     /// Whether [#await] has a further response to the same request. Such a stream lasts until the
     /// connection has another reply to send, and is then abandoned.
     default boolean hasMore() {

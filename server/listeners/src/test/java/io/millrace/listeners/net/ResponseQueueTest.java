@@ -289,4 +289,16 @@ final class ResponseQueueTest {
         .isTrue();
     assertThat(node.taken).hasPositiveValue();
   }
+
+  @Test
+  void manyConnectionsShareTheHeapOfWaitingReplies() {
+    SendBuffers buffers = new SendBuffers(8 << 20);
+    ResponseQueue one = new ResponseQueue(client, host, TaskKind.VIRTUAL, buffers, client::close);
+    buffers.shareAmong(10);
+    assertThat(one.isFull(100, 500_000)).isFalse();
+
+    buffers.shareAmong(4_000);
+    assertThat(one.isFull(1, 5_000)).isTrue();
+    assertThat(one.isFull(0, 0)).isFalse();
+  }
 }

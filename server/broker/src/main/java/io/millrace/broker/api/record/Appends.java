@@ -49,6 +49,15 @@ final class Appends {
     unfinished.addAll(appends);
   }
 
+  /// The measured heap of a waiting request.
+  long heapBytes() {
+    long count = 0;
+    for (int i = 0; i < byTopic.size(); i++) {
+      count += byTopic.get(i).size();
+    }
+    return 600 + 200 * count;
+  }
+
   Optional<Append> firstFailed() {
     for (List<Append> appends : byTopic) {
       for (Append append : appends) {

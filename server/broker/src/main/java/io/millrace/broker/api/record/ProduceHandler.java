@@ -143,6 +143,11 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
     }
 
     @Override
+    public long heapBytes() {
+      return appends.heapBytes();
+    }
+
+    @Override
     public boolean needsTask() {
       return clock.isPast(deadline) || appends.areStuck();
     }
