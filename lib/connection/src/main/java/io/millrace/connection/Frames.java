@@ -23,6 +23,9 @@ final class Frames {
 
   private static final int MAX_READ_AHEAD_BYTES = 256 << 10;
 
+  /// A buffer for a larger response is given up after it.
+  private static final int MAX_KEPT_BYTES = 16 << 20;
+
   private final Net.Connection socket;
   private final String clientId;
   private final int maxResponseBytes;
@@ -132,9 +135,12 @@ final class Frames {
       received.limit(0);
     }
     long wanted = (long) count + readAheadBytes;
-    if (received.capacity() < wanted) {
-      int capacity =
-          (int) Math.min(Integer.MAX_VALUE - 8, Math.max(wanted, 2L * received.capacity()));
+    if (received.capacity() < wanted || received.capacity() > Math.max(wanted, MAX_KEPT_BYTES)) {
+      long grown =
+          received.capacity() < wanted ? Math.min(MAX_KEPT_BYTES, 2L * received.capacity()) : 0;
+      // The old buffer goes first, so that the two need not fit beside each other.
+      received = ByteBuffer.allocate(received.remaining()).put(received).flip();
+      int capacity = (int) Math.min(Integer.MAX_VALUE - 8, Math.max(wanted, grown));
       received = allocate(capacity).put(received).flip();
     } else if (received.capacity() - received.position() < count) {
       received.compact().flip();
@@ -148,10 +154,16 @@ final class Frames {
     received.flip().position(start);
   }
 
-  private static ByteBuffer allocate(int capacity) {
+  private ByteBuffer allocate(int capacity) throws IOException {
     try {
       return ByteBuffer.allocateDirect(capacity);
     } catch (OutOfMemoryError e) {
+      if (capacity > Runtime.getRuntime().maxMemory() / 8) {
+        throw new IOException(
+            "no direct memory is free for a response of %d bytes from %s. If this persists, raise --heap"
+                .formatted(capacity, remote()),
+            e);
+      }
       return ByteBuffer.allocate(capacity); // costs one more copy
     }
   }

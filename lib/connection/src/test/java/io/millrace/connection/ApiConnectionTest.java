@@ -222,4 +222,29 @@ class ApiConnectionTest {
           }
         });
   }
+
+  @Test
+  void aSharedBufferGrowsAndShrinksAroundHugeResponses() {
+    FakeNode.simulate(
+        0,
+        (request, clock) -> {
+          int size = Integer.parseInt(((FindCoordinatorRequest) request.message()).key());
+          ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + size);
+          return frame.putInt(0, size).put(frame.limit() - 1, (byte) 7);
+        },
+        (host, unused, node) -> {
+          Frames frames =
+              new Frames(
+                  host.net().connect(FakeNode.ADDRESS, Deadline.NEVER), "test", 1 << 30, true);
+          List<Integer> sizes = List.of(10, 17 << 20, 10, 17 << 20, 18 << 20, 10);
+          for (int size : sizes) {
+            frames.write(frames.encode(ApiKey.FIND_COORDINATOR, VERSION, 1, ask("" + size)));
+          }
+          for (int size : sizes) {
+            ByteBuffer response = frames.read();
+            assertThat(response.remaining()).isEqualTo(size);
+            assertThat(response.get(size - 1)).isEqualTo((byte) 7);
+          }
+        });
+  }
 }
