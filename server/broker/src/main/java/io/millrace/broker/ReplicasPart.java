@@ -7,6 +7,7 @@ import io.millrace.broker.metrics.ReplicaMetrics;
 import io.millrace.broker.replicas.ControllerIsrChanges;
 import io.millrace.broker.replicas.DataChecks;
 import io.millrace.broker.replicas.DirectoryAssignments;
+import io.millrace.broker.replicas.EpochQuestions;
 import io.millrace.broker.replicas.LocalPartitions;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.broker.replicas.PeerLeaderConnections;
@@ -79,7 +80,8 @@ final class ReplicasPart implements Part {
                 new PeerLeaderConnections(peers, host.clock()),
                 isrChanges,
                 self::brokerEpoch,
-                self::isInTouch));
+                self::isInTouch,
+                new EpochQuestions(host.clock(), peers)));
     assignments =
         new DirectoryAssignments(
             host, node.id(), self::brokerEpoch, controller.channel(), node.directories());

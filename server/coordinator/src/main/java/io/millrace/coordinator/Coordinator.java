@@ -205,23 +205,23 @@ public final class Coordinator<M extends Machine> implements Closeable, ImageLis
   /// Like [#ask(String, Command)], for a partition.
   public <A> Answer<A> ask(int partition, Command<M, A> command)
       throws CoordinatorException, InterruptedException {
-    if (!isCurrent(partition)) {
+    if (!confirmLeadership(partition)) {
       throw new CoordinatorException(
           ErrorCode.NOT_COORDINATOR, topic + "-" + partition + " may be led by another broker");
     }
     return submitTo(partition, command);
   }
 
-  private boolean isCurrent(int partition) {
+  private boolean confirmLeadership(int partition) throws InterruptedException {
     Shard<M> shard = shards.get(partition);
-    return shard == null || shard.isCurrent();
+    return shard == null || shard.confirmLeadership();
   }
 
   /// Returns the error to send for a request about `key` that was rejected with `error`. That is
-  /// `NOT_COORDINATOR` if this broker has lost contact with the controller, since another broker
-  /// may have newer state.
-  public ErrorCode refusal(String key, ErrorCode error) throws CoordinatorException {
-    return isCurrent(partitionFor(key)) ? error : ErrorCode.NOT_COORDINATOR;
+  /// `NOT_COORDINATOR` if another broker may have taken over, and have newer state.
+  public ErrorCode refusal(String key, ErrorCode error)
+      throws CoordinatorException, InterruptedException {
+    return confirmLeadership(partitionFor(key)) ? error : ErrorCode.NOT_COORDINATOR;
   }
 
   /// Submits a command to every partition that this node leads, in partition order.

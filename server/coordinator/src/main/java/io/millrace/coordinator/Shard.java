@@ -228,8 +228,8 @@ final class Shard<M extends Machine> implements Commands<M> {
   }
 
   /// Whether this node is sure that no other node has taken over the partition.
-  boolean isCurrent() {
-    return partition.isSurelyLed();
+  boolean confirmLeadership() throws InterruptedException {
+    return partition.confirmLeadership();
   }
 
   /// Like [#submit], without back-pressure; for the coordinator's internal commands.

@@ -1,5 +1,6 @@
 package io.millrace.replication;
 
+import io.millrace.protocol.TopicPartition;
 import java.util.Optional;
 
 /// The brokers of the cluster, as the latest metadata shows them to the leaders on this broker.
@@ -41,4 +42,10 @@ public interface BrokerView {
   /// Whether the controller has heard from this broker recently enough. If not, it may have
   /// considered the broker dead and elected other leaders for its partitions.
   boolean hasControllerContact();
+
+  /// Asks a broker whether it has a partition in this leader epoch. False if it does not respond.
+  default boolean confirmsEpoch(int brokerId, TopicPartition partition, int leaderEpoch)
+      throws InterruptedException {
+    return false;
+  }
 }

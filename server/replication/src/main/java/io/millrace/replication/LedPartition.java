@@ -251,6 +251,27 @@ public final class LedPartition implements HostedPartition {
     return !closed && context.brokers().hasControllerContact();
   }
 
+  /// Like [#isSurelyLed], but without a controller it asks the other replicas. If each still
+  /// follows in this epoch, no other broker had led when the call began.
+  public boolean confirmLeadership() throws InterruptedException {
+    if (closed || isSurelyLed()) {
+      return !closed;
+    }
+    for (int other : registration().replicas()) {
+      if (other != context.brokerId()
+          && !context.brokers().confirmsEpoch(other, name(), leaderEpoch)) {
+        return false;
+      }
+    }
+    return !closed;
+  }
+
+  /// Like [#isHighWatermarkCurrent], with [#confirmLeadership].
+  public boolean confirmHighWatermark() throws InterruptedException {
+    return replica.highWatermark() >= epochStart
+        && (context.brokers().hasControllerContact() || confirmLeadership());
+  }
+
   /// Whether the high watermark is at least as high as any that clients have seen. It may be lower
   /// until it reaches the offset where this leader epoch began (KIP-207), and when another broker
   /// may have been elected without this one knowing.
@@ -393,8 +414,8 @@ public final class LedPartition implements HostedPartition {
   }
 
   /// Like [#awaitCommitted], for a client that can look for another leader. Also returns
-  /// `NOT_LEADER_OR_FOLLOWER` if nothing is committed while the controller does not hear from this
-  /// broker. Otherwise the client would wait here until its own timeout.
+  /// `NOT_LEADER_OR_FOLLOWER` if nothing is committed while another broker may lead. Otherwise the
+  /// client would wait here until its own timeout.
   public ErrorCode awaitAcknowledged(long endOffset, Deadline deadline)
       throws InterruptedException {
     while (true) {
@@ -408,7 +429,8 @@ public final class LedPartition implements HostedPartition {
       if (isDecided || clock.isPast(deadline)) {
         return outcome;
       }
-      if (!context.brokers().hasControllerContact() || redirectsClients()) {
+      if (redirectsClients()
+          || !(context.brokers().hasControllerContact() || confirmLeadership())) {
         return ErrorCode.NOT_LEADER_OR_FOLLOWER;
       }
     }

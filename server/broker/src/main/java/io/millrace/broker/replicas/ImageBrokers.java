@@ -4,6 +4,7 @@ import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.BrokerView;
 import io.millrace.replication.PartitionKey;
@@ -14,8 +15,10 @@ import java.util.function.BooleanSupplier;
 final class ImageBrokers implements BrokerView {
   private final ClusterMetadata metadata;
   private final BooleanSupplier inTouch;
+  private final EpochQuestions questions;
 
-  ImageBrokers(ClusterMetadata metadata, BooleanSupplier inTouch) {
+  ImageBrokers(ClusterMetadata metadata, BooleanSupplier inTouch, EpochQuestions questions) {
+    this.questions = questions;
     this.metadata = metadata;
     this.inTouch = inTouch;
   }
@@ -49,5 +52,11 @@ final class ImageBrokers implements BrokerView {
   @Override
   public boolean hasControllerContact() {
     return inTouch.getAsBoolean();
+  }
+
+  @Override
+  public boolean confirmsEpoch(int brokerId, TopicPartition partition, int leaderEpoch)
+      throws InterruptedException {
+    return questions.confirms(brokerId, partition, leaderEpoch);
   }
 }

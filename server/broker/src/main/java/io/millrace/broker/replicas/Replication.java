@@ -44,7 +44,8 @@ public final class Replication implements Closeable {
       LeaderConnections leaders,
       IsrChanges controller,
       LongSupplier brokerEpoch,
-      BooleanSupplier inTouch) {}
+      BooleanSupplier inTouch,
+      EpochQuestions questions) {}
 
   public Replication(Host host, BrokerSettings settings, ClusterMetadata metadata, Channels ways) {
     Config config = settings.started();
@@ -53,7 +54,7 @@ public final class Replication implements Closeable {
         new LeaderContext(
             settings.nodeId(),
             host.clock(),
-            new ImageBrokers(metadata, ways.inTouch()),
+            new ImageBrokers(metadata, ways.inTouch(), ways.questions()),
             ways.controller(),
             maxLag(config),
             config.find(BrokerKeys.REPLICA_SELECTOR_CLASS).filter(RACK_AWARE::equals).isPresent(),

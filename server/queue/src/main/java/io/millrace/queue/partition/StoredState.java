@@ -125,7 +125,7 @@ final class StoredState {
 
   /// Applies `share.auto.offset.reset`.
   private StateResult chooseStart(String reset) throws InterruptedException {
-    if (!led.isHighWatermarkCurrent()) {
+    if (!led.confirmHighWatermark()) {
       return StateResult.failed(
           ErrorCode.OFFSET_NOT_AVAILABLE, "the new leader does not know its high watermark yet");
     }

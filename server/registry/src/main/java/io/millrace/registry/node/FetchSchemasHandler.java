@@ -36,17 +36,14 @@ public record FetchSchemasHandler(RegistryTopic topic, PartitionLocator partitio
   }
 
   @Override
-  public Reply handle(FetchSchemasRequest request, RequestContext context) throws IOException {
+  public Reply handle(FetchSchemasRequest request, RequestContext context)
+      throws IOException, InterruptedException {
     LedPartition partition =
         partitions
             .find(PartitionKey.byId(request.topicId(), RegistryTopic.PARTITION))
-            .filter(
-                each ->
-                    each.name().topic().equals(topic.name())
-                        && each.isSurelyLed()
-                        && each.isHighWatermarkCurrent())
+            .filter(each -> each.name().topic().equals(topic.name()) && !each.isClosed())
             .orElse(null);
-    if (partition == null) {
+    if (partition == null || !partition.confirmHighWatermark()) {
       return new Reply.Now(
           failure(ErrorCode.NOT_LEADER_OR_FOLLOWER, context.version()).orElseThrow());
     }

@@ -73,7 +73,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
   }
 
   @Override
-  public Reply handle(ListOffsetsRequest request, RequestContext context) {
+  public Reply handle(ListOffsetsRequest request, RequestContext context)
+      throws InterruptedException {
     List<Read.Pending<?>> pending = new ArrayList<>();
     ListOffsetsResponse response = answer(request, context.version(), pending);
     if (pending.isEmpty()) {
@@ -100,7 +101,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
 
   /// @param pending receives the reasons of the partitions that are answered with a timeout
   private ListOffsetsResponse answer(
-      ListOffsetsRequest request, short version, List<Read.Pending<?>> pending) {
+      ListOffsetsRequest request, short version, List<Read.Pending<?>> pending)
+      throws InterruptedException {
     Set<PartitionKey> duplicates = duplicates(request);
     List<ListOffsetsResponse.ListOffsetsTopicResponse> topics = new ArrayList<>();
     for (ListOffsetsRequest.ListOffsetsTopic topic : request.topics()) {
@@ -140,7 +142,8 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
       ListOffsetsRequest.ListOffsetsPartition wanted,
       ListOffsetsRequest request,
       short version,
-      List<Read.Pending<?>> pending) {
+      List<Read.Pending<?>> pending)
+      throws InterruptedException {
     Optional<? extends HostedPartition> found =
         request.replicaId() == DEBUGGING_CONSUMER
             ? partitions.findHosted(key)
@@ -158,7 +161,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequest> 
     }
     boolean isConsumer = request.replicaId() == CONSUMER;
     boolean isCertain =
-        !isConsumer || !(partition instanceof LedPartition led) || led.isHighWatermarkCurrent();
+        !isConsumer || !(partition instanceof LedPartition led) || led.confirmHighWatermark();
     if (wanted.timestamp() == LATEST && !isCertain) {
       return failed(wanted, notAvailable(version));
     }
