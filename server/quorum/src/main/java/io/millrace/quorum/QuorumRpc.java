@@ -52,7 +52,7 @@ final class QuorumRpc implements RaftServerRpc {
   /// would otherwise be sent the same megabytes for ever.
   private static final int BYTES_PER_TIMEOUT = 512 << 10;
 
-  /// The backoff while a damaged snapshot is replaced.
+  /// The backoff while a new snapshot replaces damaged files.
   private static final Duration DAMAGE_PAUSE = Duration.ofSeconds(2);
 
   private final RaftServer server;
@@ -92,6 +92,10 @@ final class QuorumRpc implements RaftServerRpc {
 
     /// Throws if the snapshot up to the entry `index` is damaged, and has another one written.
     void verifySnapshot(long index) throws IOException;
+
+    /// The same for the entries that a voter gets next, from `index` on. The engine would try to
+    /// read them for ever, in silence.
+    void verifyEntries(long index) throws IOException;
 
     /// Called when the configuration of the quorum may have changed.
     void onConfiguration() throws IOException;
@@ -199,6 +203,9 @@ final class QuorumRpc implements RaftServerRpc {
             call(RpcMessage.APPEND_ENTRIES, request.getServerRequest(), request));
     checkTerm(request.getServerRequest(), request.getLeaderTerm(), reply.getTerm());
     checkKeepsEntries(request, reply, acknowledged);
+    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY) {
+      pauseIfFails(() -> wiring.verifyEntries(reply.getNextIndex()));
+    }
     return reply;
   }
 
@@ -237,7 +244,9 @@ final class QuorumRpc implements RaftServerRpc {
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
     if (request.getSnapshotChunk().getDone()) {
-      verifySnapshot(request);
+      // With it, a voter replaces its own snapshot. It could not start from a damaged one.
+      pauseIfFails(
+          () -> wiring.verifySnapshot(request.getSnapshotChunk().getTermIndex().getIndex()));
     }
     ByteBuffer answer;
     try {
@@ -253,10 +262,13 @@ final class QuorumRpc implements RaftServerRpc {
     return reply;
   }
 
-  /// With the last chunk, a voter replaces its own snapshot. It could not start from a damaged one.
-  private void verifySnapshot(InstallSnapshotRequestProto request) throws IOException {
+  private interface Verification {
+    void run() throws IOException;
+  }
+
+  private void pauseIfFails(Verification verification) throws IOException {
     try {
-      wiring.verifySnapshot(request.getSnapshotChunk().getTermIndex().getIndex());
+      verification.run();
     } catch (IOException e) {
       pause(DAMAGE_PAUSE);
       throw e;

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -28,6 +29,7 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.LifeCycle;
@@ -177,14 +179,38 @@ public final class RatisMetadataLog implements MetadataLog {
       try {
         snapshots.verify(index);
       } catch (IOException e) {
-        LOG.warn(
-            "A snapshot of the metadata is not sent to another voter. It is replaced from memory once a later change is committed: {}",
-            e.getMessage());
-        RunningEngine current = running;
-        if (current != null) {
-          current.requestSnapshot();
-        }
+        replaceBySnapshot(e);
         throw e;
+      }
+    }
+
+    @Override
+    public void verifyEntries(long index) throws IOException {
+      RaftLog log = division().getRaftLog();
+      try {
+        long bytes = 0;
+        for (long next = index;
+            next < log.getNextIndex() && bytes <= EngineSettings.LARGEST_CONTENT;
+            next++) {
+          LogEntryProto entry = log.get(next);
+          if (entry == null) {
+            return; // The voter gets a snapshot.
+          }
+          bytes += entry.getSerializedSize();
+        }
+      } catch (RaftLogIOException e) {
+        replaceBySnapshot(e);
+        throw e;
+      }
+    }
+
+    private void replaceBySnapshot(IOException damage) throws IOException {
+      LOG.warn(
+          "Another voter needs metadata that cannot be read here. It gets a new snapshot once a later change is committed: {}",
+          damage.getMessage());
+      RunningEngine current = running;
+      if (current != null) {
+        current.requestSnapshot();
       }
     }
 
