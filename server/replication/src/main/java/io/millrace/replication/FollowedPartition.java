@@ -558,7 +558,12 @@ public final class FollowedPartition implements HostedPartition {
           endOffset,
           leader);
     }
-    replica.truncateTo(target);
+    if (target < replica.highWatermark() && log.mayBeCompacted() && !isMirrored()) {
+      // The truncated records may have replaced earlier ones here, which the leader still has.
+      replica.resetTo(0);
+    } else {
+      replica.truncateTo(target);
+    }
     return Progress.MOVED;
   }
 

@@ -136,6 +136,31 @@ final class RestoredCompactedLogTest {
     assertThat(keys()).containsExactly("kept");
   }
 
+  /// The old leader has compacted the value away that the new one has as the latest.
+  @Test
+  void aKeyOfAnUncleanLeaderIsOnAllReplicas() {
+    createWithValue();
+    send("first", "value");
+    SimulatedCluster.Node old = site.leader(NAME.topic());
+    SimulatedCluster.Node node =
+        site.cluster.node(site.cluster.image().partition(NAME).orElseThrow().replicas().getLast());
+    node.crash();
+    send("gone", "newer");
+    IntStream.range(0, 4).forEach(_ -> send("lost", "value"));
+    old.crash();
+    node.restart();
+    site.pass(Duration.ofSeconds(10));
+    new ClusterAdmin(site.host, site.cluster.addresses(), () -> List.of(NAME), 5, 2)
+        .electUncleanly();
+    site.pass(Duration.ofSeconds(10));
+    old.restart();
+    site.await(site.cluster::isWhole);
+
+    site.run(client -> client.admin().topics().lead(NAME, old.id()));
+    site.await(() -> site.leader(NAME.topic()) == old);
+    assertThat(keys()).containsExactly("first", "gone");
+  }
+
   /// The leader has kept the tombstone for it.
   @Test
   void aReplicaThatWasOnlyAwayKeepsItsLog() {
