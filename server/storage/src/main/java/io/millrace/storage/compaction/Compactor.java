@@ -59,6 +59,7 @@ public final class Compactor {
   private final Clock clock;
   private final Supplier<List<PartitionLog>> logs;
   private final StopSignal stop;
+  private volatile boolean isSuspended;
   private final KeyHash hash;
 
   /// The logs that cannot be compacted, and when they are retried.
@@ -88,6 +89,11 @@ public final class Compactor {
     }
   }
 
+  /// Compacts nothing more until the next start.
+  public void suspend() {
+    isSuspended = true;
+  }
+
   public DirectoryWork work() {
     return work;
   }
@@ -105,7 +111,7 @@ public final class Compactor {
       CompactionOptions changed = options;
       current = changed == null ? current : changed;
       try {
-        while (current.isEnabled() && !stop.isGiven() && runRound(current)) {
+        while (current.isEnabled() && !isSuspended && !stop.isGiven() && runRound(current)) {
           // There may be more to compact.
         }
       } catch (LogDirectoryFailedException e) {

@@ -96,6 +96,10 @@ final class Housekeeping {
     task.start(TICK, this::runRound);
   }
 
+  boolean isRetentionSuspended() {
+    return isRetentionSuspended;
+  }
+
   void suspendRetention() {
     isRetentionSuspended = true;
   }

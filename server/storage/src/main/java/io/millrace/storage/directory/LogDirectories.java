@@ -349,7 +349,8 @@ public final class LogDirectories implements Closeable {
   /// - A: `assigned` is online, and either has the log or no directory has it. The replica is
   ///   there. A log in another directory is an old copy.
   /// - B: `assigned` is online, but only another directory has the log, because an operator moved
-  ///   it by hand. The replica is in that directory.
+  ///   it by hand. The replica is in that directory. So it is if `assigned` has only the empty log
+  ///   that was created while that directory was left out.
   /// - C: `assigned` is not online, and some directory is offline. The replica is offline, even if
   ///   another directory has a log of the partition.
   /// - D: `assigned` is not online, although all directories are: its disk was replaced or removed.
@@ -373,6 +374,14 @@ public final class LogDirectories implements Closeable {
     }
     if (home != null && (isOnlyOne || home.has(partition))) {
       chosen.remove(partition);
+      for (LogDirectory other : online) {
+        if (other != home
+            && other.has(partition)
+            && home.hasUnusedLog(partition)
+            && !other.hasUnusedLog(partition)) {
+          return new Home.Elsewhere(other.directoryId()); // B
+        }
+      }
       return new Home.Here(home); // A
     }
     for (LogDirectory directory : online) {

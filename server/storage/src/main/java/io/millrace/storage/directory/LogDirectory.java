@@ -327,9 +327,14 @@ public final class LogDirectory implements Closeable {
     return stamp.recorded();
   }
 
-  /// Disables time-based and size-based retention until the next start.
+  /// Disables retention and compaction until the next start.
   public void suspendRetention() {
     housekeeping.suspendRetention();
+    compactor.suspend();
+  }
+
+  public boolean isRetentionSuspended() {
+    return housekeeping.isRetentionSuspended();
   }
 
   /// Whether the directory can accept records, as of the last check by [DiskMonitor].
@@ -378,6 +383,16 @@ public final class LogDirectory implements Closeable {
         PartitionMetadata.read(disk, path.resolve(name)).ifPresent(ids::add);
       }
     }
+  }
+
+  /// The highest leader epoch of the open logs, and of the others in the last checkpoint.
+  public int highestLeaderEpoch() {
+    int highest = logs().stream().mapToInt(PartitionLog::latestEpoch).reduce(-1, Math::max);
+    for (TopicPartition partition : checkpoints.unopened()) {
+      CheckpointedLog state = checkpoints.state(partition);
+      highest = state == null ? highest : Math.max(highest, state.epochs().latestEpoch());
+    }
+    return highest;
   }
 
   /// Starts compacting the logs of compacted topics, or applies new options.
@@ -484,6 +499,13 @@ public final class LogDirectory implements Closeable {
   /// Whether the log of a partition is here, open or not.
   boolean has(TopicPartition partition) throws IOException {
     return logs.containsKey(partition) || disk.exists(path.resolve(partition.toString()));
+  }
+
+  /// Whether the log of a partition, which is here, is closed and has never held a record.
+  boolean hasUnusedLog(TopicPartition partition) throws IOException {
+    loader.prepare(); // Its first records may be in the journal.
+    return !logs.containsKey(partition)
+        && Strays.isUnused(disk, path.resolve(partition.toString()));
   }
 
   /// Whether the log of a partition with this topic id is here, open or not.

@@ -2,6 +2,7 @@ package io.millrace.storage.directory;
 
 import io.millrace.host.DiskFullException;
 import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.checkpoint.StartOffset;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.log.OffsetOutOfRangeException;
@@ -155,11 +156,15 @@ public final class LogMove {
     return moved;
   }
 
-  /// Copies what the batches do not show: which of their gaps are losses or removed tombstones.
+  /// Copies what the batches do not show: deletions, losses and removed tombstones.
   private void copyNotes() throws IOException {
     long purgedTo = source.reshaping().purged().get();
     if (purgedTo > 0) {
       copy.reshaping().purged().raise(purgedTo);
+    }
+    if (copy.logStartOffset() > copy.view().segments().first().baseOffset()) {
+      // No checkpoint has the copy until after its rename.
+      StartOffset.write(target.home().host().disk(), copy.path(), copy.logStartOffset());
     }
     List<OffsetRange> lost = source.damage().lostOffsets();
     if (!lost.isEmpty()) {

@@ -246,6 +246,25 @@ public final class LogReshaping {
     }
   }
 
+  /// The same for the segments that begin after `offset`, if the disk has room for them twice more.
+  public Optional<Path> keepFromIfRoom(long offset) throws IOException {
+    lock.lock();
+    try {
+      List<Segment> later =
+          guarded.write(LogState::segments).toList().stream()
+              .filter(segment -> segment.baseOffset() > offset && segment.sizeInBytes() > 0)
+              .toList();
+      long bytes = later.stream().mapToLong(Segment::sizeInBytes).sum();
+      return later.isEmpty() || home.host().disk().space(path).usableBytes() < 2 * bytes
+          ? Optional.empty()
+          : Optional.of(home.truncated().keepWhole(partition, later));
+    } catch (DiskFullException e) {
+      return Optional.empty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// See [PartitionLog#keepAside].
   Optional<Path> keepAside(long offset) throws IOException {
     lock.lock();

@@ -154,6 +154,7 @@ public final class Scrubber {
   /// Reads the durable part of a segment, and reports it if something is wrong. Returns false if
   /// the scrubber is to pause.
   private boolean check(PartitionLog log, Segment segment) throws InterruptedException {
+    int truncations = log.truncations();
     FlushPoint flushed = log.view().flushPoint();
     int size =
         segment == flushed.segment()
@@ -173,8 +174,8 @@ public final class Scrubber {
         piece.isFull = false;
         int end = scanner.scan(begin, size, piece.nextOffset, true, piece);
         if (end < size && !piece.isFull) {
-          // After a deletion, a recreated topic has other records under the same path.
-          if (!logs.get().contains(log)) {
+          // After a deletion or a truncation, other records may be under the same path.
+          if (!logs.get().contains(log) || log.truncations() != truncations) {
             return true;
           }
           LOG.error(

@@ -292,4 +292,30 @@ final class LogMoveTest {
     assertThat(names(first))
         .anyMatch(name -> Files.exists(first.path().resolve(name).resolve(damaged)));
   }
+
+  @Test
+  void aLogOnAReturnedDiskWinsOverAnEmptyOneThatReplacedIt() throws IOException {
+    append(Fixture.openLog(first, SMALL_SEGMENTS), batch(5, 100, 1));
+    var _ = Fixture.openLog(second, SMALL_SEGMENTS);
+    reopen();
+
+    assertThat(directories.homeOf(PARTITION, second.directoryId()))
+        .isEqualTo(new Home.Elsewhere(first.directoryId()));
+    assertThat(directories.homeOf(PARTITION, first.directoryId())).isEqualTo(new Home.Here(first));
+  }
+
+  @Test
+  void deletedRecordsStayDeletedAfterACrashBeforeTheCheckpointOfAMove() throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    append(log, batch(5, 100, 1));
+    LogMove move = LogMove.begin(log, first, second);
+    var _ = move.copy(10_000);
+    log.followLogStartOffset(3);
+    disk.hasRoomFor = path -> !path.toString().contains(DirectoryCheckpoint.FILE);
+    var _ = move.finish();
+    disk.hasRoomFor = _ -> true;
+    reopenAfterCrash();
+
+    assertThat(Fixture.openLog(second, SMALL_SEGMENTS).logStartOffset()).isEqualTo(3);
+  }
 }
