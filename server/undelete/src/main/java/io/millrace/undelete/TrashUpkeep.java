@@ -68,6 +68,9 @@ public final class TrashUpkeep implements ImageListener, MetricSource, Closeable
   private void runRound() throws InterruptedException {
     ClusterImage image = metadata.committed();
     finishTransactions.run();
+    if (directories.all().stream().anyMatch(LogDirectory::isRetentionSuspended)) {
+      return; // The metadata is from a backup, and a topic may have been undeleted since.
+    }
     Duration retention = settings.effective(image).get(BrokerKeys.DELETED_TOPIC_RETENTION_MS);
     if (!Trash.expired(image, retention, host.clock().wallMs()).isEmpty()) {
       Outcome outcome = controller.send(AlterTrashRequest.builder().action(TrashChannel.EXPIRE));

@@ -591,4 +591,37 @@ final class UndeleteTest {
           isOldProtocol ? ProductClients.TRANSACTIONS_V1 : ProductClients.NEWEST);
     }
   }
+
+  @Test
+  void metadataFromABackupDoesNotPurgeATopicThatWasUndeletedSince() {
+    try (ClusterFixture scenario = new ClusterFixture(3, "deleted.topic.retention.ms", "20000")) {
+      run(
+          scenario,
+          (client, topics) -> {
+            fill(client, "a", 3, "1");
+            topics.delete("a");
+          });
+      SimulatedCluster.Copy backup = scenario.cluster.copy();
+      run(
+          scenario,
+          (client, topics) -> {
+            topics.undelete("a");
+            client.topic("a").send("key", "2");
+          });
+      scenario.pass(Duration.ofSeconds(30));
+
+      scenario.cluster.nodes().forEach(Node::crash);
+      scenario.cluster.putBackMetadata(backup);
+      scenario.cluster.set("accept.older.metadata", "true");
+      restart(scenario, scenario.cluster.nodes());
+      scenario.pass(Duration.ofSeconds(30));
+
+      run(
+          scenario,
+          (client, topics) -> {
+            topics.undelete("a");
+            assertThat(read(client, "a")).containsExactly("1", "2");
+          });
+    }
+  }
 }

@@ -22,6 +22,7 @@ final class DeletedReplicas {
   private final int brokerId;
   private final LogDirectories directories;
   private boolean hasBegun;
+  private boolean mayRemove;
 
   DeletedReplicas(int brokerId, LogDirectories directories) {
     this.brokerId = brokerId;
@@ -40,9 +41,13 @@ final class DeletedReplicas {
   }
 
   /// Removes the logs of purged topics, and brings back those of undeleted ones.
-  void follow(ImageDelta delta) {
+  ///
+  /// @param isRegistered false while the metadata may turn out to be older than the logs
+  void follow(ImageDelta delta, boolean isRegistered) {
     ClusterImage image = delta.after();
-    if (!hasBegun || delta.changesTrash()) {
+    boolean wasRemoving = mayRemove;
+    mayRemove = isRegistered;
+    if (!hasBegun || delta.changesTrash() || mayRemove != wasRemoving) {
       for (LogDirectory directory : directories.online()) {
         try {
           if (!hasBegun && !image.topics().trash().isEmpty()) {
@@ -77,7 +82,9 @@ final class DeletedReplicas {
     Topic topic = image.topics().findKept(key.topicId()).orElse(null);
     Partition placement = topic == null ? null : topic.partition(key.partition());
     if (topic == null || placement == null || !placement.isOn(brokerId)) {
-      logs.remove(key);
+      if (mayRemove) {
+        logs.remove(key);
+      }
     } else if (image.topic(topic.id()).isPresent()) {
       logs.bringBack(new TopicPartition(topic.name(), key.partition()), topic.id());
     }

@@ -65,6 +65,9 @@ public final class LocalPartitions implements ImageListener {
   /// and compacted followers that wait for the registration. They are retried with the next image.
   private final Set<TopicPartition> unopened = new TreeSet<>();
 
+  /// The topic ids of logs that were found here, although the metadata has them on other brokers.
+  private final Map<TopicPartition, Uuid> leftOver = new TreeMap<>();
+
   private volatile boolean hasUnopened;
   private volatile ClusterImage image = ClusterImage.EMPTY;
 
@@ -97,6 +100,11 @@ public final class LocalPartitions implements ImageListener {
       delta.after().topic(name.topic()).ifPresent(topic -> placeAgain(name, topic, delta.after()));
     }
     hasUnopened = !unopened.isEmpty();
+    // Until the controller has accepted the registration, the metadata may be older than the logs.
+    if (!storage.assignments().isRegistered()) {
+      return;
+    }
+    settleLeftOvers();
     if (!hasTidied && delta.after().broker(brokerId).filter(Broker::isActive).isPresent()) {
       hasTidied = true;
       try {
@@ -109,9 +117,36 @@ public final class LocalPartitions implements ImageListener {
         LOG.error("Cannot set aside stray logs: {}", e.getMessage());
       }
     }
-    if (hasTidied && storage.assignments().isRegistered()) {
+    if (hasTidied) {
       storage.directories().settleRollbacks(this::haveAllRoles);
     }
+  }
+
+  /// Deletes the logs of replicas that have moved away while this broker was down. In metadata from
+  /// a backup they may not have arrived yet, and these may be the only copies.
+  private void settleLeftOvers() {
+    if (leftOver.isEmpty()) {
+      return;
+    }
+    leftOver
+        .entrySet()
+        .removeIf(
+            each ->
+                image.partition(each.getKey()).filter(now -> now.isOn(brokerId)).isPresent()
+                    || !isLeftOver(each.getKey(), each.getValue()));
+    if (!settings.started().get(BrokerKeys.ACCEPT_OLDER_METADATA)) {
+      leftOver.keySet().forEach(this::delete);
+    } else if (!leftOver.isEmpty()) {
+      LOG.warn(
+          "The metadata has {} on other brokers, which may lack their records. Their logs are kept here as -stray: see docs/cluster.md#recover-from-lost-controller-volumes",
+          leftOver.keySet());
+      try {
+        storage.directories().setAsideStrays(name -> !leftOver.containsKey(name));
+      } catch (IOException e) {
+        LOG.error("Cannot set aside stray logs: {}", e.getMessage());
+      }
+    }
+    leftOver.clear();
   }
 
   /// Whether every replica of this broker leads or follows.
@@ -155,7 +190,7 @@ public final class LocalPartitions implements ImageListener {
                 }
               });
     }
-    deleted.follow(delta);
+    deleted.follow(delta, storage.assignments().isRegistered());
     openTogether(delta);
     for (String name : delta.changedTopics()) {
       delta.after().topic(name).ifPresent(topic -> place(topic, delta));
@@ -260,9 +295,10 @@ public final class LocalPartitions implements ImageListener {
               TopicPartition name = new TopicPartition(topic.name(), index);
               if (placement.isOn(brokerId)) {
                 place(name, topic, placement, config);
-              } else if (hosted.containsKey(name)
-                  || (earlier == null ? isLeftOver(name, topic.id()) : earlier.isOn(brokerId))) {
+              } else if (hosted.containsKey(name) || (earlier != null && earlier.isOn(brokerId))) {
                 delete(name);
+              } else if (earlier == null && isLeftOver(name, topic.id())) {
+                leftOver.put(name, topic.id());
               }
             });
   }
@@ -412,7 +448,18 @@ public final class LocalPartitions implements ImageListener {
       // The log starts too late. A follower also needs the earlier records.
       replica.resetTo(0);
     } else if (placement.leader() != brokerId) {
-      replica.truncateTo(log.damage().lostFrom());
+      long lostFrom = log.damage().lostFrom();
+      // The leader may have damage there that nobody has read yet.
+      log.reshaping()
+          .keepFromIfRoom(lostFrom)
+          .ifPresent(
+              kept ->
+                  LOG.warn(
+                      "{} is copied again from offset {} on. Its later segments are kept in {}, in case the leader lacks some of their records",
+                      name,
+                      lostFrom,
+                      kept));
+      replica.truncateTo(lostFrom);
     }
     log.damage().accept();
     return true;

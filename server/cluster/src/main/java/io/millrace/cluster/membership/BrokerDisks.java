@@ -100,6 +100,12 @@ public final class BrokerDisks {
     return stamps;
   }
 
+  private int highestLeaderEpoch() {
+    return directories.online().stream()
+        .mapToInt(LogDirectory::highestLeaderEpoch)
+        .reduce(0, Math::max);
+  }
+
   StorageProof proof() {
     isRegistered = false;
     boolean isKnown = metadata.committed().broker(config.node().id()).isPresent();
@@ -112,7 +118,8 @@ public final class BrokerDisks {
         isTrusted || (isKnown && !usesStamps)
             ? List.of()
             : List.copyOf(directories.topicIds(MAX_HELD_TOPICS)),
-        isTrusted || isUnstamped || !usesStamps ? Map.of() : recordedStamps());
+        isTrusted || isUnstamped || !usesStamps ? Map.of() : recordedStamps(),
+        isTrusted ? highestLeaderEpoch() : -1);
   }
 
   /// Stamps the directories, so that every copy from before this registration is recognised.
@@ -153,7 +160,7 @@ public final class BrokerDisks {
       return tryDropStamps();
     }
     LOG.warn(
-        "The metadata are older than the data of this broker, which continues with them (accept.older.metadata). Partitions that they lack are set aside as -stray. Settings are those of the older metadata too, so retention is suspended until the next start: check retention.ms and retention.bytes of all topics, then restart without accept.older.metadata");
+        "The metadata are older than the data of this broker, which continues with them (accept.older.metadata). Partitions that they lack are set aside as -stray. Settings are those of the older metadata too, so retention is suspended until the next start, with compaction and the expiry of deleted topics: check retention.ms, retention.bytes and cleanup.policy of all topics, then restart without accept.older.metadata");
     directories.all().forEach(LogDirectory::suspendRetention);
     isTrusted = true;
     return true;

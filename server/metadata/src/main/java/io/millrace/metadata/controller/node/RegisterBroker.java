@@ -133,6 +133,9 @@ public record RegisterBroker(
       records.addAll(SharedSettings.missing(situation.started(), situation.after(records).image()));
       records.addAll(restarted(situation.after(records), broker, before, wentBack));
       records.addAll(redeclared(situation.after(records), recorded));
+      records.addAll(
+          SkippedEpochs.above(
+              proof.highestLeaderEpoch(), brokerId, situation.after(records).image()));
     }
     return new Decision<>(records, new Registration(Outcome.DONE, broker.epoch(), wentBack));
   }

@@ -24,14 +24,16 @@ import java.util.function.Predicate;
 ///   (KIP-966)
 /// @param heldTopics the ids of some topics for which it has logs
 /// @param recordedStamps the last stamp of each directory that it has seen in the metadata
+/// @param highestLeaderEpoch that of its logs if it accepts older metadata, otherwise -1
 public record StorageProof(
     BrokerStorage storage,
     long previousBrokerEpoch,
     List<Uuid> heldTopics,
-    Map<Uuid, Long> recordedStamps) {
+    Map<Uuid, Long> recordedStamps,
+    long highestLeaderEpoch) {
   /// The proof of a broker that reports only the epoch of its last clean shutdown.
   public static StorageProof of(long previousBrokerEpoch) {
-    return new StorageProof(BrokerStorage.UNKNOWN, previousBrokerEpoch, List.of(), Map.of());
+    return new StorageProof(BrokerStorage.UNKNOWN, previousBrokerEpoch, List.of(), Map.of(), -1);
   }
 
   public static StorageProof of(BrokerRegistrationRequest request) {
@@ -41,7 +43,8 @@ public record StorageProof(
         BrokerStorage.of(request),
         request.previousBrokerEpoch(),
         request.heldTopics().stream().map(HeldTopic::id).toList(),
-        recorded);
+        recorded,
+        request.highestLeaderEpoch());
   }
 
   /// Starts building a registration.
@@ -52,7 +55,8 @@ public record StorageProof(
         .toRequest()
         .previousBrokerEpoch(previousBrokerEpoch)
         .heldTopics(heldTopics.stream().map(HeldTopic::new).toList())
-        .recordedStamps(stamps);
+        .recordedStamps(stamps)
+        .highestLeaderEpoch(highestLeaderEpoch);
   }
 
   /// Returns why the broker cannot have written its data under this metadata; empty if it can. The

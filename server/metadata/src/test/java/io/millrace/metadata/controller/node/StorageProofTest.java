@@ -25,7 +25,7 @@ final class StorageProofTest {
     RegisterBrokerRecord registration = stamped(recordedHere).toRecord().brokerId(1).build();
     ClusterImage grown = ClusterImage.EMPTY.applyAll(1, Collections.nCopies(50, registration));
     StorageProof sent =
-        new StorageProof(stamped(20), -1, List.of(), Map.of(DIRECTORY, seenRecorded));
+        new StorageProof(stamped(20), -1, List.of(), Map.of(DIRECTORY, seenRecorded), -1);
     return StorageProof.of(sent.toRequest().build()).mismatch(1, grown);
   }
 
