@@ -43,6 +43,7 @@ final class ResponseQueue {
   private final Net.Connection socket;
   private final Host host;
   private volatile TaskKind tasks;
+  private volatile SendBuffers buffers;
   private final Runnable onFailure;
   private final ResponseWriter writer;
 
@@ -70,6 +71,7 @@ final class ResponseQueue {
     this.socket = socket;
     this.host = host;
     this.tasks = tasks;
+    this.buffers = buffers;
     this.onFailure = onFailure;
     this.writer = new ResponseWriter(socket, host.clock(), buffers);
   }
@@ -150,6 +152,7 @@ final class ResponseQueue {
       }
       abandoned = true;
       owed.forEach(Owed::abandon);
+      count(-owedBytes);
       changed.signalAll();
     } finally {
       lock.unlock();
@@ -193,7 +196,7 @@ final class ResponseQueue {
     if (!isOwed) {
       return false;
     }
-    owedBytes += reply.heapBytes();
+    count(reply.heapBytes());
     if (!writerStarted) {
       writerStarted = true;
       startWriter();
@@ -203,14 +206,28 @@ final class ResponseQueue {
     return true;
   }
 
+  @GuardedBy("lock")
+  private void count(long bytes) {
+    owedBytes += bytes;
+    buffers.addOwed(bytes);
+  }
+
   /// Whether a connection with so many outstanding replies has to wait with its next request.
   boolean isFull(int count, long heapBytes) {
-    return count >= MAX_OWED || heapBytes > writer.maxOwedBytes();
+    return count >= MAX_OWED || buffers.exceedsShare(heapBytes);
   }
 
   /// Has a platform thread write from the next response on.
-  void dedicate(SendBuffers buffers) {
-    writer.use(buffers);
+  void dedicate(SendBuffers others) {
+    lock.lock();
+    try {
+      buffers.addOwed(-owedBytes);
+      buffers = others;
+      others.addOwed(owedBytes);
+    } finally {
+      lock.unlock();
+    }
+    writer.use(others);
     tasks = TaskKind.DEDICATED;
   }
 
@@ -320,7 +337,8 @@ final class ResponseQueue {
     lock.lock();
     try {
       for (int i = 0; i < count; i++) {
-        owedBytes -= owed.remove().heapBytes();
+        long bytes = owed.remove().heapBytes();
+        count(abandoned ? 0 : -bytes);
       }
       changed.signalAll();
     } finally {
@@ -354,7 +372,8 @@ final class ResponseQueue {
 
     @Override
     public long heapBytes() {
-      return encoded.heapBytes();
+      // The objects of the response are kept too, and the encoder's buffer is not full.
+      return 3 * encoded.heapBytes() + 1_000;
     }
 
     ResponseWriter.Encoded take() throws IOException {

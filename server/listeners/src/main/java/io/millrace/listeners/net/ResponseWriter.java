@@ -59,10 +59,6 @@ final class ResponseWriter {
     buffers = others;
   }
 
-  long maxOwedBytes() {
-    return buffers.maxOwedBytes();
-  }
-
   /// The time since anything was sent.
   long restNanos(long now) {
     return progress.restNanos(now);

@@ -2,6 +2,7 @@ package io.millrace.listeners.net;
 
 import io.millrace.storage.file.BufferPool;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Buffers outside the heap in which the parts of a response are joined for one write. A connection
 /// holds one only while it sends. Also the bounds of the heap that unsent responses take.
@@ -18,6 +19,7 @@ final class SendBuffers {
 
   private final LargeResponses large;
   private final long maxLargeBytes;
+  private final AtomicLong owedBytes = new AtomicLong();
   private volatile long maxOwedBytes = ResponseQueue.MAX_OWED_BYTES;
 
   /// The objects of a response take about twice its bytes again.
@@ -30,9 +32,14 @@ final class SendBuffers {
     large = new LargeResponses(maxLargeBytes);
   }
 
-  /// The heap that the waiting replies of one connection may take before it is not read from.
-  long maxOwedBytes() {
-    return maxOwedBytes;
+  /// Whether a connection whose waiting replies take so much heap has to wait for them. All shares
+  /// together may exceed the budget, since they were larger while fewer were connected.
+  boolean exceedsShare(long heapBytes) {
+    return heapBytes > maxOwedBytes || (heapBytes > 0 && owedBytes.get() > 2 * maxLargeBytes);
+  }
+
+  void addOwed(long bytes) {
+    owedBytes.addAndGet(bytes);
   }
 
   /// Divides the heap for waiting replies anew. Without pipelining, a connection needs only one.

@@ -301,4 +301,25 @@ final class ResponseQueueTest {
     assertThat(one.isFull(1, 5_000)).isTrue();
     assertThat(one.isFull(0, 0)).isFalse();
   }
+
+  @Test
+  void aConnectionThatFillsTheHeapOfWaitingRepliesEndsPipeliningUntilItIsGone() throws Exception {
+    SendBuffers buffers = new SendBuffers(100);
+    ResponseQueue one = new ResponseQueue(client, host, TaskKind.VIRTUAL, buffers, client::close);
+    CountDownLatch gone = new CountDownLatch(1);
+    assertThat(
+            one.sendLater(
+                SLOT,
+                () -> {
+                  gone.await();
+                  return fetched(new Records());
+                }))
+        .isTrue();
+    assertThat(buffers.exceedsShare(1)).isTrue();
+    assertThat(buffers.exceedsShare(0)).isFalse();
+
+    one.abandon();
+    gone.countDown();
+    assertThat(buffers.exceedsShare(1)).isFalse();
+  }
 }
