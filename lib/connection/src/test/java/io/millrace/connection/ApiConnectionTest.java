@@ -232,7 +232,7 @@ class ApiConnectionTest {
           ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + size);
           return frame.putInt(0, size).put(frame.limit() - 1, (byte) 7);
         },
-        (host, unused, node) -> {
+        (host, pool, node) -> {
           Frames frames =
               new Frames(
                   host.net().connect(FakeNode.ADDRESS, Deadline.NEVER), "test", 1 << 30, true);

@@ -61,8 +61,8 @@ public final class LocalPartitions implements ImageListener {
   private final Set<TopicPartition> unreadable = new HashSet<>();
 
   /// Other replicas whose logs could not be opened, because the disk is full, or because it has
-  /// errors and no other replica has all committed records; leaders that wait for the object store;
-  /// and compacted followers that wait for the registration. They are retried with the next image.
+  /// errors and no other replica has all committed records; and leaders that wait for the object
+  /// store. They are retried with the next image.
   private final Set<TopicPartition> unopened = new TreeSet<>();
 
   /// The topic ids of logs that were found here, although the metadata has them on other brokers.

@@ -444,9 +444,12 @@ public final class GroupWork implements Membership.Owner, Work {
   @Override
   public void revoked(Set<TopicPartition> partitions) {
     handOver(partitions);
-    // Closing may have taken them first, and the group must wait for its handlers and commit.
     closing.lock();
-    closing.unlock();
+    try {
+      // Closing may have taken them first, and the group must wait for its handlers and commit.
+    } finally {
+      closing.unlock();
+    }
   }
 
   private void handOver(Set<TopicPartition> partitions) {
