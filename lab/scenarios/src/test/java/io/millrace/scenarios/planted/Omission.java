@@ -11,6 +11,8 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.CodeTransform;
 import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
+import java.lang.constant.MethodTypeDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -24,12 +26,19 @@ record Omission(String className, String method, Instead instead) {
   enum Instead {
     NOTHING,
     ANSWERS_TRUE,
+    ANSWERS_FALSE,
+    ANSWERS_EMPTY_LIST,
     ANSWERS_NO_ERROR;
 
     void write(CodeBuilder code) {
       switch (this) {
         case NOTHING -> code.return_();
         case ANSWERS_TRUE -> code.iconst_1().ireturn();
+        case ANSWERS_FALSE -> code.iconst_0().ireturn();
+        case ANSWERS_EMPTY_LIST ->
+            code.invokestatic(
+                    ConstantDescs.CD_List, "of", MethodTypeDesc.of(ConstantDescs.CD_List), true)
+                .areturn();
         case ANSWERS_NO_ERROR -> {
           ClassDesc type = ClassDesc.of(ErrorCode.class.getName());
           code.getstatic(type, ErrorCode.NONE.name(), type).areturn();

@@ -69,7 +69,15 @@ enum PlantedBug {
   RESTORES_OPEN_TRANSACTIONS(
       "io.millrace.tiering.restore.PartitionCut", "addUndone", Instead.NOTHING),
   REUSES_RESTORED_OFFSETS(
-      "io.millrace.storage.log.PartitionLog", "reserveOffsets", Instead.NOTHING);
+      "io.millrace.storage.log.PartitionLog", "reserveOffsets", Instead.NOTHING),
+
+  // Code that is left out, and that only an operator's deeds in the swarm need.
+  TAKES_A_MOVED_LOG_FOR_DELETED(
+      "io.millrace.storage.recovery.JournalReplay", "findOrphaned", Instead.ANSWERS_EMPTY_LIST),
+  ACKNOWLEDGES_WHAT_IS_IN_MEMORY(
+      "io.millrace.storage.log.PartitionLog", "hasUnwrittenTail", Instead.ANSWERS_FALSE),
+  LEAVES_A_LOST_MARKER_OUT(
+      "io.millrace.storage.repair.LostMarkers", "hasAnyIn", Instead.ANSWERS_FALSE);
 
   private final @Nullable Omission omission;
 
@@ -89,5 +97,18 @@ enum PlantedBug {
   /// The code that is left out, if that is the bug.
   Optional<Omission> omission() {
     return Optional.ofNullable(omission);
+  }
+
+  /// The deed of the swarm's operator that brings the bug out, if it needs one.
+  Optional<String> deed() {
+    return switch (this) {
+      case TAKES_A_MOVED_LOG_FOR_DELETED -> Optional.of("kill and move a log by hand");
+      case LEAVES_A_LOST_MARKER_OUT -> Optional.of("damage several batches");
+      default -> Optional.empty();
+    };
+  }
+
+  boolean needsSwarm() {
+    return compareTo(TAKES_A_MOVED_LOG_FOR_DELETED) >= 0;
   }
 }

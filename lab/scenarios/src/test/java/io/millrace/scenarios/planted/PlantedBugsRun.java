@@ -3,6 +3,7 @@ package io.millrace.scenarios.planted;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import io.millrace.scenarios.cluster.SimulatedClusterRun;
 import io.millrace.scenarios.cluster.SimulatedTieringRun;
+import io.millrace.scenarios.swarm.SwarmRun;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -30,7 +31,11 @@ final class PlantedBugsRun {
   static String search(PlantedBug bug, int seeds) {
     for (long seed = 0; seed < seeds; seed++) {
       try {
-        if (bug.needsStore()) {
+        if (bug.deed().isPresent()) {
+          SwarmRun.runWithDeed(seed, bug.deed().get());
+        } else if (bug.needsSwarm()) {
+          SwarmRun.run(seed);
+        } else if (bug.needsStore()) {
           SimulatedTieringRun.run(seed);
         } else {
           SimulatedClusterRun.run(seed, new PlantedBugs(bug, seed));

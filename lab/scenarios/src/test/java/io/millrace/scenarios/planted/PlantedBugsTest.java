@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedJvm;
 import io.millrace.scenarios.cluster.SimulatedClusterRun;
+import io.millrace.scenarios.swarm.SwarmRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,15 @@ class PlantedBugsTest {
     for (long seed : Series.sample(List.of(0L, 1L), 1)) {
       assertThat(SimulatedClusterRun.run(seed, new PlantedBugs(absent, seed)))
           .isEqualTo(SimulatedClusterRun.run(seed));
+    }
+  }
+
+  @Test
+  void aSingleDeedPassesWithoutTheBug() {
+    for (long seed : Series.sample(LongStream.range(0, 100).boxed().toList(), 1)) {
+      Stream.of(PlantedBug.values())
+          .flatMap(bug -> bug.deed().stream())
+          .forEach(deed -> SwarmRun.runWithDeed(seed, deed));
     }
   }
 

@@ -10,6 +10,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.scenarios.cluster.ClusterNemesis;
 import io.millrace.scenarios.cluster.ClusterNemesis.Fault;
+import io.millrace.scenarios.oracle.Checks;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.io.UncheckedIOException;
@@ -83,6 +84,33 @@ public final class SwarmRun {
         () ->
             World.simulate(
                 seed, bugs, world -> new SwarmRun(world, Features.of(seed), true).run()));
+  }
+
+  /// Runs a single node with two disks, whose operator knows only one deed. Among all deeds and
+  /// shapes, a fault that needs this one would take a thousand seeds.
+  public static void runWithDeed(long seed, String name) {
+    Set<Features> features = EnumSet.of(Features.DAMAGE, Features.RECORDS, Features.NODES);
+    var _ =
+        SimulatedSeeds.replayable(
+            SwarmTest.class,
+            seed,
+            () ->
+                World.simulate(
+                    seed, List.of(), world -> new SwarmRun(world, features, false).runOnly(name)));
+  }
+
+  private boolean runOnly(String name) {
+    world.features().stream()
+        .flatMap(feature -> feature.deeds().stream())
+        .filter(deed -> deed instanceof Deed.Handwork each && each.name().equals(name))
+        .forEach(deeds::add);
+    Checks.require(!deeds.isEmpty(), () -> "no feature has the deed '" + name + "'");
+    Site site = world.build(new Site.Shape(1, true));
+    world.start(site);
+    world.moveTo(site);
+    shift(false);
+    shift(false);
+    return true;
   }
 
   private SimulatedSeeds.Result run() {
