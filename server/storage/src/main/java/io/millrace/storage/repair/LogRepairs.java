@@ -4,6 +4,7 @@ import io.millrace.host.Tasks;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.health.DamageReports;
 import io.millrace.storage.log.LogHome;
+import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.LogSegments;
 import java.io.IOException;
@@ -71,6 +72,10 @@ public final class LogRepairs {
       throws InterruptedException {
     try {
       return new SegmentRepair(log, others).run(place.offset());
+    } catch (OffsetOutOfRangeException e) {
+      LOG.info(
+          "Retention has overtaken the repair of {}, which begins again: {}", log, e.getMessage());
+      return false;
     } catch (IOException e) {
       if (log.isOffline()) {
         return true;

@@ -5,6 +5,7 @@ import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.LogSlice;
@@ -89,6 +90,11 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
           }
         } catch (DamagedBatchException e) {
           return;
+        } catch (OffsetOutOfRangeException e) {
+          if (log.logStartOffset() <= next) {
+            return; // truncated meanwhile
+          }
+          next = log.logStartOffset();
         }
       }
     }
