@@ -66,7 +66,9 @@ public final class ReplicaRoles {
           name,
           partition.log().logEndOffset());
     }
-    listeners.forEach(listener -> listener.beforeLeading(partition));
+    for (PartitionListener listener : listeners) {
+      listener.beforeLeading(partition);
+    }
     partitions.add(partition);
     listeners.forEach(listener -> listener.onLeading(partition));
   }

@@ -82,7 +82,7 @@ public record Takeover(CommittedMetadata metadata) implements ReplicaHook, Parti
   }
 
   @Override
-  public void beforeLeading(LedPartition partition) {
+  public void beforeLeading(LedPartition partition) throws IOException {
     PartitionLog log = partition.log();
     MirroredPartition mirrored =
         metadata

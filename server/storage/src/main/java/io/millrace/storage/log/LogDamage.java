@@ -1,6 +1,7 @@
 package io.millrace.storage.log;
 
 import io.millrace.host.Disk;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.checkpoint.DamageMark;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.LogNames;
@@ -11,14 +12,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The damage found in a log, when it was opened or later. If acknowledged records are missing, a
 /// [DamageMark] in its directory says so until the loss is dealt with.
 public final class LogDamage {
+  private static final Logger LOG = LoggerFactory.getLogger(LogDamage.class);
+
   private final LogView log;
   private final Disk disk;
   private final Path path;
   private final Set<RecoveryCase> cases;
+
+  /// Whether the log has lost an end whose last offset is unknown, and has not copied it again.
+  private volatile boolean isEndGuessed;
+
   private volatile DamageMark mark;
   private volatile boolean isUnresolved;
   private volatile boolean isFoundInUse;
@@ -29,6 +38,7 @@ public final class LogDamage {
     this.path = path;
     this.cases = Set.copyOf(found.cases());
     this.mark = found.damage();
+    this.isEndGuessed = mark.nextOffset() - log.endOffset() >= LogRecovery.MAX_SINCE_CHECKPOINT;
     this.isUnresolved = cases.stream().anyMatch(RecoveryCase::isDamage);
   }
 
@@ -76,7 +86,26 @@ public final class LogDamage {
 
   /// Notes that the offsets from `end` on are copied from the leader, and so are no longer lost.
   void forgetLostFrom(long end) throws IOException {
+    isEndGuessed = false;
     LostOffsets.truncateAt(disk, path, end);
+  }
+
+  /// Returns the offset at which a log continues that has yet to skip to `offset`. Its lost end may
+  /// have had that skip already, and records after it.
+  long afterLostSkipTo(long offset, TopicPartition partition) throws IOException {
+    if (isEndGuessed) {
+      OffsetRange lost = new OffsetRange(offset, offset + LogRecovery.MAX_SINCE_CHECKPOINT);
+      noteLost(lost);
+      isEndGuessed = false;
+      LOG.warn(
+          "this replica of {} lacks the offsets [{}] too, if it had skipped to them",
+          partition,
+          lost);
+    }
+    return lostOffsets().stream()
+        .filter(range -> range.from() <= offset)
+        .mapToLong(OffsetRange::to)
+        .reduce(offset, Math::max);
   }
 
   /// Notes, durably, offsets that a follower gives up because its leader has lost them.

@@ -69,6 +69,7 @@ public final class PartitionLog {
   private final FlushedLog flushed = new Flushed();
   private final TieredReads reads;
   private volatile @Nullable OffsetRange reserved;
+  private volatile long reservedBelow = -1;
   private volatile Supplier<@Nullable RemoteLog> futureRemote = () -> null;
   private final LogReshaping reshaping;
   private final LogDamage damage;
@@ -335,15 +336,16 @@ public final class PartitionLog {
   /// Keeps a leader from assigning offsets that another cluster may have assigned. Its log ends at
   /// `from` or later, and skips to `to` with its next append: an idle partition would otherwise
   /// show every group a huge lag.
-  public void reserveOffsets(long from, long to) {
-    guarded.change(state -> state.reserveOffsets(from, to));
+  public void reserveOffsets(long from, long to) throws IOException {
+    long next = logEndOffset() < to ? damage.afterLostSkipTo(to, partition()) : to;
+    guarded.change(state -> state.reserveOffsets(from, next));
     reserved = new OffsetRange(from, to);
+    reservedBelow = next;
   }
 
   /// Whether the next record gets `offset` or a later one, because of [#reserveOffsets].
   public boolean isReservedUpTo(long offset) {
-    OffsetRange range = reserved;
-    return range != null && offset <= range.to();
+    return offset <= reservedBelow;
   }
 
   /// How many offsets of a range were reserved, and so have no records.

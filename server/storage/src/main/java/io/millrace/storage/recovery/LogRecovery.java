@@ -84,7 +84,7 @@ public final class LogRecovery {
 
   /// An upper bound on the records appended to a log after its last checkpoint. If the end of a log
   /// is lost, its last offset is unknown, so the next record's offset skips ahead by this much.
-  static final long MAX_SINCE_CHECKPOINT = 10_000_000;
+  public static final long MAX_SINCE_CHECKPOINT = 10_000_000;
 
   private final Disk disk;
   private final Path directory;

@@ -175,4 +175,34 @@ final class LostFilesTest {
       }
     }
   }
+
+  /// The last checkpoint is from before the skip, so the usual margin does not reach beyond it.
+  @Test
+  void offsetsAfterALostSkipAreNotAssignedAgain(@TempDir Path before, @TempDir Path after)
+      throws IOException {
+    long skipped = 1_000_000_000;
+    try (LogDirectory directory = Fixture.open(before)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      for (int i = 0; i < BATCHES; i++) {
+        log.append(batch(1, 300, i), 0, AppendOrigin.CLIENT);
+      }
+      log.flush();
+      directory.checkpoint();
+      Fixture.copy(before, after);
+      Files.delete(Fixture.logFile(after, log.view().segments().active().baseOffset()));
+    }
+    // The second start no longer sees the damage.
+    for (int start = 1; start <= 2; start++) {
+      try (LogDirectory directory = Fixture.open(after)) {
+        PartitionLog log = Fixture.openLog(directory, CONFIG);
+        log.damage().accept();
+        log.reserveOffsets(BATCHES, skipped);
+        log.beginLeading(start, false);
+        if (start == 2) {
+          log.append(batch(1, 300, 0), start, AppendOrigin.CLIENT);
+          assertThat(log.logEndOffset()).isEqualTo(skipped + LogRecovery.MAX_SINCE_CHECKPOINT + 1);
+        }
+      }
+    }
+  }
 }
