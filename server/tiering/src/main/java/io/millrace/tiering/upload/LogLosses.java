@@ -64,6 +64,15 @@ record LogLosses(UploadContext context) {
 
   private void note(LedPartition led, List<OffsetRange> ranges)
       throws IOException, InterruptedException {
+    // A deposed leader lacks what its successor has uploaded. The controller refuses its change.
+    if (context
+        .catalog()
+        .committed()
+        .partition(led.name())
+        .filter(now -> now.leaderEpoch() > led.leaderEpoch())
+        .isPresent()) {
+      return;
+    }
     ArchiveRecord state = context.archive().state();
     List<ArchiveRecord.LogLoss> fresh = new ArrayList<>();
     for (OffsetRange range : ranges) {
