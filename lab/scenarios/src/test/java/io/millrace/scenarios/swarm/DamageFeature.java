@@ -40,8 +40,11 @@ final class DamageFeature implements Feature {
   private final Dice dice;
   private @Nullable Damage damage;
 
+  /// Whether a node with two disks has started without the one that has the damaged file.
+  private boolean isDiskOffline;
+
   /// @param undo mends the file, as an operator does who has a copy of it
-  private record Damage(SimulatedCluster.Node node, int deaths, Runnable undo) {}
+  private record Damage(SimulatedCluster.Node node, Path file, int deaths, Runnable undo) {}
 
   DamageFeature(World world, Dice dice) {
     this.world = world;
@@ -103,7 +106,7 @@ final class DamageFeature implements Feature {
         isUnreadable
             ? () -> disk.tamper(file, disk.content(file))
             : () -> flip(disk, file, position);
-    damage = new Damage(node, node.host().deaths(), undo);
+    damage = new Damage(node, file, node.host().deaths(), undo);
   }
 
   /// Damages a sealed segment with users' records, and reports that as the scrubber would. A random
@@ -165,6 +168,12 @@ final class DamageFeature implements Feature {
       world.count("refused start");
       done.undo.run();
       damage = null;
+    } else if (done != null && isDiskOffline && done.node.isServing()) {
+      world.note("mend the file and restart, because its disk is offline");
+      done.node.kill();
+      done.undo.run();
+      done.node.restart();
+      damage = null;
     }
     if (world.counts().containsKey("damaged file")) {
 
@@ -204,6 +213,12 @@ final class DamageFeature implements Feature {
   /// The status lists offsets only while the replica is there, and they are in its local log.
   @Override
   public void onWarning(String warning) {
+    Damage done = damage;
+    isDiskOffline |=
+        done != null
+            && done.file.endsWith("meta.properties")
+            && warning.contains("offline until restart")
+            && warning.contains(done.file.toString());
     Matcher line = LOGGED.matcher(warning);
     if (world.counts().containsKey("damaged file") && line.matches()) {
       report(new TopicPartition(line.group(1), Integer.parseInt(line.group(2))), line.group(3));
