@@ -15,6 +15,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Files, directories and locks.
@@ -35,6 +36,22 @@ abstract class DiskContract extends HostContract {
             assertThat(read(file, 0, 0)).isEmpty();
             assertThat(file.size()).isEqualTo(11);
           }
+        });
+  }
+
+  @Test
+  void piecesAreWrittenOneAfterTheOther() throws Exception {
+    run(
+        () -> {
+          write("file", "0123456789");
+          try (Disk.File file = disk().open(path("file"), OpenMode.EXISTING)) {
+            List<ByteBuffer> pieces = List.of(utf8("ab"), utf8(""), utf8("xcd").position(1));
+            file.write(pieces, 8);
+            file.write(List.of(utf8("A"), utf8("B")), 1);
+            file.write(List.of(utf8("C")), 5);
+            assertThat(pieces).noneMatch(ByteBuffer::hasRemaining);
+          }
+          assertThat(read("file")).isEqualTo("0AB34C67abcd");
         });
   }
 

@@ -104,6 +104,15 @@ public interface Disk {
     /// Writes all of `source` at `position`.
     void write(ByteBuffer source, long position) throws IOException;
 
+    /// Writes all of `sources`, one after the other, at `position`. Wrappers delegate this, so that
+    /// the pieces are written with one call and without a copy.
+    default void write(List<ByteBuffer> sources, long position) throws IOException {
+      ByteBuffer joined =
+          ByteBuffer.allocate(sources.stream().mapToInt(ByteBuffer::remaining).sum());
+      sources.forEach(joined::put);
+      write(joined.flip(), position);
+    }
+
     long size() throws IOException;
 
     /// Truncates the file to `size` bytes.

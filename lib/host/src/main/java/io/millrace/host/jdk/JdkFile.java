@@ -5,11 +5,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 
 /// A file channel whose operations finish even when their task is cancelled.
 final class JdkFile implements Disk.File {
   private final Path path;
   private final FileChannel channel;
+
+  /// Held while the position of the channel is in use. All other calls name their own.
+  private final ReentrantLock positioning = new ReentrantLock();
 
   JdkFile(Path path, FileChannel channel) {
     this.path = path;
@@ -51,6 +56,32 @@ final class JdkFile implements Disk.File {
     } catch (IOException e) {
       throw SystemErrors.translate(e, path);
     } finally {
+      JdkTask.lower(task);
+    }
+  }
+
+  @Override
+  public void write(List<ByteBuffer> sources, long position) throws IOException {
+    if (sources.size() == 1) {
+      write(sources.getFirst(), position);
+      return;
+    }
+    ByteBuffer[] pieces = sources.toArray(new ByteBuffer[0]);
+    long left = 0;
+    for (ByteBuffer piece : pieces) {
+      left += piece.remaining();
+    }
+    JdkTask task = JdkTask.raise();
+    positioning.lock();
+    try {
+      channel.position(position);
+      while (left > 0) {
+        left -= channel.write(pieces);
+      }
+    } catch (IOException e) {
+      throw SystemErrors.translate(e, path);
+    } finally {
+      positioning.unlock();
       JdkTask.lower(task);
     }
   }

@@ -28,6 +28,8 @@ final class UncachedFile implements Disk.File {
   /// garbage collection.
   private static final Queue<ByteBuffer> SPARE = new ConcurrentLinkedQueue<>();
 
+  private static volatile @Nullable OpenOption direct;
+
   private final Path path;
   private final FileChannel channel;
   private final int blockBytes;
@@ -86,6 +88,15 @@ final class UncachedFile implements Disk.File {
   }
 
   static OpenOption direct() {
+    OpenOption known = direct;
+    if (known == null) {
+      known = findDirect();
+      direct = known;
+    }
+    return known;
+  }
+
+  private static OpenOption findDirect() {
     try {
       for (Object option : Class.forName(OPTIONS).getEnumConstants()) {
         if (option.toString().equals("DIRECT")) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,6 +26,7 @@ final class CachedFile implements Disk.File {
 
   private final CachingDisk disk;
   private final OpenFiles cache;
+  private final Disk.OpenMode reopenMode;
   private final AtomicInteger pins = new AtomicInteger(1);
 
   /// Held while reopening or closing the file.
@@ -40,7 +42,8 @@ final class CachedFile implements Disk.File {
   volatile @Nullable Path path;
 
   /// Starts with one pin, which [#publish] releases.
-  CachedFile(CachingDisk disk, OpenFiles cache, Path path, Disk.File file) {
+  CachedFile(CachingDisk disk, OpenFiles cache, Path path, Disk.OpenMode mode, Disk.File file) {
+    this.reopenMode = mode.creates() ? Disk.OpenMode.EXISTING : mode;
     this.disk = disk;
     this.cache = cache;
     this.path = path;
@@ -108,7 +111,7 @@ final class CachedFile implements Disk.File {
       if (pins.get() != EVICTED) {
         return false;
       }
-      file = disk.reopen(this);
+      file = disk.reopen(this, reopenMode);
       pins.set(1);
       cache.noteOpened(this);
       return true;
@@ -136,6 +139,16 @@ final class CachedFile implements Disk.File {
     Disk.File open = pin();
     try {
       open.write(source, position);
+    } finally {
+      unpin();
+    }
+  }
+
+  @Override
+  public void write(List<ByteBuffer> sources, long position) throws IOException {
+    Disk.File open = pin();
+    try {
+      open.write(sources, position);
     } finally {
       unpin();
     }

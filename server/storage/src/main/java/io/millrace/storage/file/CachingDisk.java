@@ -38,11 +38,10 @@ public final class CachingDisk extends ForwardingDisk {
   @Override
   public File open(Path path, OpenMode mode) throws IOException {
     File file = super.open(path, mode);
-    if (mode == OpenMode.EXISTING_DIRECT
-        || !LogNames.isSegment(String.valueOf(path.getFileName()))) {
+    if (!LogNames.isSegment(String.valueOf(path.getFileName()))) {
       return file;
     }
-    CachedFile cached = new CachedFile(this, cache, path, file);
+    CachedFile cached = new CachedFile(this, cache, path, mode, file);
     lock.lock();
     try {
       register(cached, path);
@@ -61,12 +60,12 @@ public final class CachingDisk extends ForwardingDisk {
 
   /// Reopens an evicted file. No lock is held during the disk call, which may hang, so the name is
   /// checked afterwards.
-  File reopen(CachedFile cached) throws IOException {
+  File reopen(CachedFile cached, OpenMode mode) throws IOException {
     while (true) {
       Path path = settledPath(cached);
       File file;
       try {
-        file = super.open(path, OpenMode.EXISTING);
+        file = super.open(path, mode);
       } catch (NoSuchFileException e) {
         if (path.equals(settledPath(cached))) {
           throw e;

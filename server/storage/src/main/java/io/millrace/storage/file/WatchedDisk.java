@@ -9,6 +9,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 
 /// The disk of a log directory, with a count of pending calls. Fsyncs are counted separately: no
 /// log lock is held during one, so a hanging fsync blocks less than a hanging read or write.
@@ -112,6 +113,11 @@ public final class WatchedDisk extends ForwardingDisk {
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
       run(others, callLane, () -> file.write(source, position));
+    }
+
+    @Override
+    public void write(List<ByteBuffer> sources, long position) throws IOException {
+      run(others, callLane, () -> file.write(sources, position));
     }
 
     @Override

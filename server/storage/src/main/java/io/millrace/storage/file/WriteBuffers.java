@@ -23,7 +23,7 @@ public final class WriteBuffers {
   private static final int HEAP_STAGING_BYTES = 64 << 10;
 
   private final BufferPool staging =
-      new BufferPool(MAX_STAGING_BUFFERS, () -> aligned(STAGING_BYTES));
+      new BufferPool(MAX_STAGING_BUFFERS, () -> ByteBuffer.allocateDirect(STAGING_BYTES));
   private final ReentrantLock lock = new ReentrantLock();
 
   /// The most recently used chunk is reused first, because it is likely to be in a CPU cache.
@@ -64,7 +64,9 @@ public final class WriteBuffers {
 
   /// Allocates memory that direct IO accepts.
   public static ByteBuffer aligned(int size) {
-    return ByteBuffer.allocateDirect(size + 2 * Disk.DIRECT_BLOCK_BYTES)
+    return ByteBuffer.allocateDirect(
+            Math.ceilDiv(size, Disk.DIRECT_BLOCK_BYTES) * Disk.DIRECT_BLOCK_BYTES
+                + Disk.DIRECT_BLOCK_BYTES)
         .alignedSlice(Disk.DIRECT_BLOCK_BYTES)
         .slice(0, size);
   }
@@ -83,8 +85,8 @@ public final class WriteBuffers {
     }
   }
 
-  /// Returns a buffer of whole blocks for one read or write of a file. If many are in progress, it
-  /// is on the heap, and the JDK copies it again.
+  /// Returns a buffer for one read of a file. If many are in progress, it is on the heap, and the
+  /// JDK copies it again.
   public ByteBuffer takeStaging() {
     ByteBuffer pooled = staging.tryTake();
     return pooled != null ? pooled : ByteBuffer.allocate(HEAP_STAGING_BYTES);
@@ -119,7 +121,7 @@ public final class WriteBuffers {
     int count = Math.min(Math.max(needed, CHUNKS_PER_SLAB), maxChunks - allocated);
     ByteBuffer slab;
     try {
-      slab = ByteBuffer.allocateDirect(count * CHUNK_BYTES);
+      slab = aligned(count * CHUNK_BYTES);
     } catch (OutOfMemoryError e) {
       // Each failed attempt takes a full collection and half a second.
       maxChunks = allocated;

@@ -65,13 +65,18 @@ final class BufferedTail {
   /// Held while writing to the file. Only its holder removes chunks.
   private final ReentrantLock draining = new ReentrantLock();
 
+  /// The file for direct IO, from the first such write until the memory is emptied.
+  @GuardedBy("draining")
+  private Disk.@Nullable File direct;
+
   /// Held for copies in memory.
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
   private final List<ByteBuffer> chunks = new ArrayList<>(2);
 
-  /// The position in the file of the first byte of the first chunk.
+  /// The position in the file of the first byte of the first chunk. It begins a block, so that
+  /// blocks are aligned in memory too.
   @GuardedBy("lock")
   private int base;
 
@@ -145,7 +150,7 @@ final class BufferedTail {
     try {
       if (start == EMPTY) {
         file = target.hold();
-        base = position;
+        base = TailRun.blockStart(position);
         end = position;
         written = position;
         lastEnd = position;
@@ -223,7 +228,7 @@ final class BufferedTail {
         from = written;
         isDirect = goal != Goal.EMPTY && suitsDirectIo() && TailRun.blockStart(from) <= settled;
         use = goal == Goal.EMPTY || lacksDirectIo ? CacheUse.PAGE_CACHE : cache;
-        int first = Math.max(0, TailRun.blockStart(from) - base) / CHUNK_BYTES;
+        int first = (TailRun.blockStart(from) - base) / CHUNK_BYTES;
         run =
             new TailRun(
                 open == null ? List.of() : List.copyOf(chunks.subList(first, chunks.size())),
@@ -236,11 +241,13 @@ final class BufferedTail {
 
         int to = isDirect ? writeBlocks(open, run, from) : from;
         if (!isDirect || goal != Goal.MOST) {
-          run.write(open, to, run.end(), buffers);
+          run.write(open, to, run.end());
           dirtyBytes.addAndGet(run.end() - to);
           to = run.end();
         }
-        noteWritten(to, run.end(), use);
+        if (noteWritten(to, run.end(), use)) {
+          closeDirect();
+        }
       }
     } finally {
       draining.unlock();
@@ -292,11 +299,15 @@ final class BufferedTail {
 
   /// Writes the whole blocks of a run with direct IO, and returns their end. The beginning of the
   /// first one is written again.
+  @GuardedBy("draining")
   private int writeBlocks(Disk.File open, TailRun run, int from) throws IOException {
     int first = TailRun.blockStart(from);
     int last = TailRun.blockStart(run.end());
-    try (Disk.File direct = target.openDirect()) {
-      run.writeJoined(direct, first, last, buffers);
+    try {
+      if (direct == null) {
+        direct = target.openDirect();
+      }
+      run.write(direct, first, last);
       settling(last).run();
     } catch (DiskFullException e) {
       throw e;
@@ -307,14 +318,28 @@ final class BufferedTail {
           open,
           e.getMessage());
       lacksDirectIo = true;
-      run.write(open, first, last, buffers);
+      run.write(open, first, last);
     }
     isStreaming = true;
     return last;
   }
 
-  /// Frees the memory that is no longer needed, now that the file ends at `to`.
-  private void noteWritten(int to, int runEnd, CacheUse use) {
+  @GuardedBy("draining")
+  private void closeDirect() {
+    try {
+      if (direct != null) {
+        direct.close();
+      }
+    } catch (IOException e) {
+      // The next force reports any write error.
+      LOG.debug("closing {}", direct, e);
+    }
+    direct = null;
+  }
+
+  /// Frees the memory that is no longer needed, now that the file ends at `to`. Returns true if
+  /// that was all of it.
+  private boolean noteWritten(int to, int runEnd, CacheUse use) {
     lock.lock();
     try {
       written = to;
@@ -335,6 +360,7 @@ final class BufferedTail {
         buffers.release(chunks.subList(0, count));
         base += count * CHUNK_BYTES;
       }
+      return start == EMPTY;
     } finally {
       lock.unlock();
     }
@@ -350,6 +376,15 @@ final class BufferedTail {
   /// Drops the bytes, because they cannot be written. Acknowledged ones are in the journal.
   void discard() {
     draining.lock();
+    try {
+      closeDirect();
+      clearIfHeld();
+    } finally {
+      draining.unlock();
+    }
+  }
+
+  private void clearIfHeld() {
     lock.lock();
     try {
       if (file != null) {
@@ -357,7 +392,6 @@ final class BufferedTail {
       }
     } finally {
       lock.unlock();
-      draining.unlock();
     }
   }
 

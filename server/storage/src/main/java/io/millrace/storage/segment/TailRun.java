@@ -4,46 +4,31 @@ import static io.millrace.host.Disk.DIRECT_BLOCK_BYTES;
 import static io.millrace.storage.file.WriteBuffers.CHUNK_BYTES;
 
 import io.millrace.host.Disk;
-import io.millrace.storage.file.WriteBuffers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The chunks of a [BufferedTail] at one moment. Appends do not change the bytes below `end`.
 ///
-/// @param base the position in the file of the first byte of the first chunk
+/// @param base the position in the file of the first byte of the first chunk, which begins a block
 record TailRun(List<ByteBuffer> chunks, int base, int end) {
+  private static final int MAX_WRITE_BYTES = 1 << 20;
+
   static int blockStart(int position) {
     return position - position % DIRECT_BLOCK_BYTES;
   }
 
-  /// Writes a range through the page cache.
-  void write(Disk.File file, int from, int to, WriteBuffers buffers) throws IOException {
-    if (from >= to) {
-      return;
-    }
-    ByteBuffer first = piece(from, to);
-    if (from + first.remaining() == to) {
-      file.write(first, from);
-    } else {
-      writeJoined(file, from, to, buffers);
-    }
-  }
-
-  /// Writes a range in few calls, from memory that direct IO accepts.
-  void writeJoined(Disk.File file, int from, int to, WriteBuffers buffers) throws IOException {
-    ByteBuffer staging = buffers.takeStaging();
-    try {
-      for (int position = from; position < to; ) {
-        int stop = position + Math.min(to - position, staging.clear().capacity());
-        while (position + staging.position() < stop) {
-          staging.put(piece(position + staging.position(), stop));
-        }
-        file.write(staging.flip(), position);
-        position = stop;
+  /// Writes a range from the chunks themselves. Direct IO accepts them if it has whole blocks.
+  void write(Disk.File file, int from, int to) throws IOException {
+    for (int position = from; position < to; ) {
+      int stop = position + Math.min(to - position, MAX_WRITE_BYTES);
+      List<ByteBuffer> pieces = new ArrayList<>();
+      for (int next = position; next < stop; next += pieces.getLast().remaining()) {
+        pieces.add(piece(next, stop));
       }
-    } finally {
-      buffers.releaseStaging(staging);
+      file.write(pieces, position);
+      position = stop;
     }
   }
 

@@ -20,11 +20,11 @@ final class BufferedTailTest {
   private final WriteBuffers buffers = new WriteBuffers(CHUNKS * WriteBuffers.CHUNK_BYTES);
   private final byte[] expected = new byte[12 << 20];
   private final SplittableRandom random = new SplittableRandom(1);
-  private final MemoryFile file = new MemoryFile();
+  private final FailingFile file = new FailingFile();
   private int size;
   private int holds;
   private int directWrites;
-  private boolean isDirect;
+  private int directOpens;
   private boolean hasDirectIo;
   private CacheUse use = CacheUse.PAGE_CACHE;
 
@@ -47,8 +47,9 @@ final class BufferedTailTest {
               if (!hasDirectIo) {
                 throw new IOException("Invalid argument");
               }
-              isDirect = true;
-              return file;
+              directOpens++;
+              holds++;
+              return new DirectFile();
             }
 
             @Override
@@ -58,7 +59,7 @@ final class BufferedTailTest {
           },
           buffers);
 
-  private final class MemoryFile implements Disk.File {
+  private final class FailingFile implements Disk.File {
     private final ByteBuffer bytes = ByteBuffer.allocate(expected.length);
     private int end;
     private boolean isBusy = true;
@@ -75,11 +76,6 @@ final class BufferedTailTest {
 
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
-      if (isDirect) {
-        directWrites++;
-        assertThat((position | source.remaining()) % Disk.DIRECT_BLOCK_BYTES).isZero();
-        assertThat(source.alignmentOffset(source.position(), Disk.DIRECT_BLOCK_BYTES)).isZero();
-      }
       assertThat(position).as("a hole").isLessThanOrEqualTo(end);
       boolean isFull = isBusy && random.nextInt(10) == 0;
       int count = isFull ? source.remaining() / 2 : source.remaining();
@@ -108,8 +104,28 @@ final class BufferedTailTest {
     public void force() {}
 
     @Override
+    public void close() {}
+  }
+
+  /// A second handle of the file, with the demands of direct IO.
+  private final class DirectFile extends MemoryFile {
+    DirectFile() {
+      super(ByteBuffer.allocate(0));
+    }
+
+    @Override
+    public void write(List<ByteBuffer> sources, long position) throws IOException {
+      directWrites++;
+      for (ByteBuffer source : sources) {
+        assertThat((position | source.remaining()) % Disk.DIRECT_BLOCK_BYTES).isZero();
+        assertThat(source.alignmentOffset(source.position(), Disk.DIRECT_BLOCK_BYTES)).isZero();
+      }
+      file.write(sources, position);
+    }
+
+    @Override
     public void close() {
-      isDirect = false;
+      holds--;
     }
   }
 
@@ -162,6 +178,7 @@ final class BufferedTailTest {
     tail.write(BufferedTail.Goal.EMPTY);
     assertThat(directWrites > 10).isEqualTo(hasDirectIo);
 
+    assertThat(directOpens < directWrites).as("handles are reused").isEqualTo(hasDirectIo);
     assertThat(failedDrains).isPositive();
     assertThat(file.bytes.limit(file.end)).isEqualTo(ByteBuffer.wrap(expected, 0, size));
     assertThat(buffers.usedBytes()).isZero();
