@@ -1,135 +1,158 @@
 package io.millrace.host.jdk;
 
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// Wakes virtual threads whose deadlines have passed.
 ///
 /// The JDK sets a timer for each wait and cancels it afterwards, and both steps wake its timer
 /// thread. Nearly all waits for a response end long before their deadlines, so the timers took a
-/// tenth of the CPU time of small requests. Instead, one task scans all waits about ten times a
-/// second, as long as there are any.
+/// tenth of the CPU time of small requests. Here a thread sleeps until the earliest deadline that
+/// it has been told, even if that wait has ended. So few waits have to wake it.
 final class Alarms {
   /// Deadlines closer than this use the JDK's timers.
   static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /// The maximum interval between scans.
-  private static final long PAUSE_NANOS = NEAR_NANOS / 2;
-
-  /// The minimum interval between scans, so a deadline may be noticed this late. Without it, each
-  /// of ten thousand idle consumers would trigger a scan of all waits.
+  /// The minimum interval between rounds, so a deadline may be noticed this late. Without it, each
+  /// of ten thousand idle consumers would wake the thread.
   private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// The task exits after this many scans that find no waiters.
-  private static final int IDLE_SCANS = 100;
+  /// The thread exits when it has found no waiter for this time.
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final Set<Alarm> alarms = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean isWatched = new AtomicBoolean();
+  /// A longer wait is signalled early, so that times cannot overflow.
+  private static final long LONGEST_WAIT_NANOS = TimeUnit.DAYS.toNanos(1);
 
-  /// One wait, compared by identity.
-  private static final class Alarm {
-    private final Lock lock;
-    private final Condition condition;
-    private final long atNanos;
+  private final long originNanos = System.nanoTime();
+  private final Set<Alarm> alarms = new ConcurrentSkipListSet<>();
+  private final AtomicLong numbers = new AtomicLong();
+  private final AtomicLong nextRound = new AtomicLong();
 
-    Alarm(Lock lock, Condition condition, long atNanos) {
-      this.lock = lock;
-      this.condition = condition;
-      this.atNanos = atNanos;
-    }
+  /// Held while the thread starts or ends.
+  private final ReentrantLock starting = new ReentrantLock();
 
-    /// Cheaper than the identity hash, which is generated randomly and stored in the object.
+  private volatile @Nullable Thread watcher;
+
+  /// @param due the time on the scale of [#now]
+  /// @param number distinguishes waits with the same deadline
+  private record Alarm(long due, long number, Lock lock, Condition condition)
+      implements Comparable<Alarm> {
     @Override
-    public int hashCode() {
-      return Long.hashCode(atNanos);
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return this == other;
+    public int compareTo(Alarm other) {
+      return due != other.due ? Long.compare(due, other.due) : Long.compare(number, other.number);
     }
   }
 
-  /// Waits until `condition` is signalled, which also happens soon after the clock has reached
-  /// `atNanos`. The caller holds `lock`.
+  private long now() {
+    return System.nanoTime() - originNanos;
+  }
+
+  /// Waits until `condition` is signalled, which also happens soon after `nanos` have passed. The
+  /// caller holds `lock`.
   @SuppressWarnings("WaitNotInLoop") // the caller loops
-  void await(Lock lock, Condition condition, long atNanos) throws InterruptedException {
-    Alarm alarm = new Alarm(lock, condition, atNanos);
+  void await(Lock lock, Condition condition, long nanos) throws InterruptedException {
+    long due = now() + Math.min(nanos, LONGEST_WAIT_NANOS);
+    Alarm alarm = new Alarm(due, numbers.incrementAndGet(), lock, condition);
     alarms.add(alarm);
     try {
-      if (tryWatch()) {
-        condition.await();
-      } else {
-        condition.awaitNanos(atNanos - System.nanoTime());
+      if (!tryWatch()) {
+        condition.awaitNanos(nanos);
+        return;
       }
+      if (due < nextRound.get()) {
+        planRound(due);
+        LockSupport.unpark(watcher);
+      }
+      condition.await();
     } finally {
       alarms.remove(alarm);
     }
   }
 
-  /// Returns false if the task cannot be started, for lack of threads.
+  private void planRound(long due) {
+    nextRound.accumulateAndGet(due, Math::min);
+  }
+
+  /// Returns false if the thread cannot be started.
   private boolean tryWatch() {
+    if (watcher != null) {
+      return true;
+    }
+    starting.lock();
     try {
-      if (!isWatched.get() && isWatched.compareAndSet(false, true)) {
-        runOrResetWatcher(() -> Thread.ofVirtual().name("alarms").start(this::watch));
+      if (watcher == null) {
+        watcher =
+            Thread.ofPlatform()
+                .name("alarms")
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .start(this::watch);
       }
       return true;
     } catch (OutOfMemoryError e) {
       return false;
+    } finally {
+      starting.unlock();
     }
   }
 
   private void watch() {
-    runOrResetWatcher(this::scanUntilIdle);
-  }
-
-  /// If the step fails, for example because the heap is full, the next waiter starts a new task.
-  private void runOrResetWatcher(Runnable step) {
-    try {
-      step.run();
-    } catch (RuntimeException | Error e) {
-      isWatched.set(false);
-      throw e;
-    }
-  }
-
-  private void scanUntilIdle() {
-    int idle = 0;
-    while (idle < IDLE_SCANS || !tryStop()) {
+    long lastUsed = now();
+    while (true) {
+      long now = now();
+      // Before the alarms are read: one that this round misses plans a round by itself.
+      nextRound.set(now + IDLE_NANOS);
       try {
-        TimeUnit.NANOSECONDS.sleep(scan());
-      } catch (InterruptedException e) {
-        throw new IllegalStateException("unexpected interrupt", e);
+        if (!alarms.isEmpty()) {
+          lastUsed = now;
+          ringUntil(now);
+        } else if (now - lastUsed >= IDLE_NANOS && tryStop()) {
+          return;
+        }
+      } catch (OutOfMemoryError e) {
+        nextRound.set(now + SHORTEST_PAUSE_NANOS);
       }
-      idle = alarms.isEmpty() ? idle + 1 : 0;
+      while (nextRound.get() > now()) {
+        var unused = Thread.interrupted(); // or it would not park
+        LockSupport.parkNanos(nextRound.get() - now());
+      }
     }
   }
 
-  /// Returns false if a new waiter has arrived in the meantime and relies on this task.
+  /// Returns false if a new waiter has arrived in the meantime and relies on this thread.
   private boolean tryStop() {
-    isWatched.set(false);
-    return alarms.isEmpty() || !isWatched.compareAndSet(false, true);
+    starting.lock();
+    try {
+      watcher = null;
+      if (!alarms.isEmpty()) {
+        watcher = Thread.currentThread();
+      }
+      return watcher == null;
+    } finally {
+      starting.unlock();
+    }
   }
 
-  /// Wakes the expired waiters. Returns the time until the next scan.
-  private long scan() {
-    long now = System.nanoTime();
-    long pause = PAUSE_NANOS;
+  private void ringUntil(long now) {
     for (Alarm alarm : alarms) {
-      long left = alarm.atNanos - now;
-      if (left > 0 || !ring(alarm)) {
-        pause = Math.min(pause, left);
+      if (alarm.due > now) {
+        planRound(Math.max(alarm.due, now + SHORTEST_PAUSE_NANOS));
+        return;
+      } else if (!tryRing(alarm)) {
+        planRound(now + SHORTEST_PAUSE_NANOS);
       }
     }
-    return Math.max(pause, SHORTEST_PAUSE_NANOS);
   }
 
   /// Returns false if the lock is held, because waiting for it would delay the other alarms.
-  private boolean ring(Alarm alarm) {
+  private boolean tryRing(Alarm alarm) {
     if (!alarm.lock.tryLock()) {
       return false;
     }

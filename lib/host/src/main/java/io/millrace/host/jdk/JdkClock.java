@@ -37,7 +37,7 @@ final class JdkClock implements Clock {
     if (left < Alarms.NEAR_NANOS || !Thread.currentThread().isVirtual()) {
       return condition.awaitNanos(left) > 0;
     }
-    alarms.await(lock, condition, deadline.atNanos());
+    alarms.await(lock, condition, left);
     return !isPast(deadline);
   }
 }
