@@ -43,6 +43,10 @@ final class Witnesses {
   private static final Logger LOG = LoggerFactory.getLogger(Witnesses.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
+  /// How often an unchanged note is sent again. A voter that has news, or has started, sends its
+  /// own.
+  private static final Duration REPEAT = Duration.ofSeconds(5);
+
   /// How long the reported end of another voter's log is trusted.
   private static final Duration FRESH = Duration.ofSeconds(3);
 
@@ -122,6 +126,8 @@ final class Witnesses {
 
   private record LogEnd(TermIndex entry, Deadline freshUntil) {}
 
+  private record Sent(Note note, Deadline repeatAt) {}
+
   private final Clock clock;
   private final int nodeId;
   private final WitnessFile file;
@@ -153,6 +159,9 @@ final class Witnesses {
 
   @GuardedBy("lock")
   private boolean hasRecovered;
+
+  /// The last note that each voter has responded to. Used only by [#run].
+  private final Map<Integer, Sent> sent = new HashMap<>();
 
   private volatile boolean isBehind;
   private volatile boolean hasAskedAll;
@@ -209,7 +218,13 @@ final class Witnesses {
 
   private void tryToCompare(Voter peer) throws InterruptedException {
     try {
-      compare(peer);
+      Note note = noteFor(peer.nodeId());
+      Sent last = sent.get(peer.nodeId());
+      // A voter that is behind needs fresh ends of the others' logs.
+      if (isBehind || last == null || !last.note().equals(note) || clock.isPast(last.repeatAt())) {
+        exchange(peer, note);
+        sent.put(peer.nodeId(), new Sent(note, clock.deadlineIn(REPEAT)));
+      }
     } catch (IOException e) {
       LOG.trace("Voter {} did not exchange its progress: {}", peer.nodeId(), e.getMessage());
     }
@@ -228,7 +243,11 @@ final class Witnesses {
 
   /// Exchanges notes with a voter. A candidate does so before each vote request.
   void compare(Voter peer) throws IOException, InterruptedException {
-    ByteBuffer request = RpcMessage.of(RpcMessage.PROGRESS, noteFor(peer.nodeId()).encode());
+    exchange(peer, noteFor(peer.nodeId()));
+  }
+
+  private void exchange(Voter peer, Note note) throws IOException, InterruptedException {
+    ByteBuffer request = RpcMessage.of(RpcMessage.PROGRESS, note.encode());
     ByteBuffer answer = transport.call(peer, request, clock.deadlineIn(INTERVAL));
     if (RpcMessage.isUnknownKind(answer)) {
       noteCompared(peer.nodeId());
