@@ -272,7 +272,7 @@ public final class ApiConnection implements Closeable {
     lock.lock();
     try {
       response.isAwaited = false;
-      if (!isReading) {
+      if (!isReading && !inFlight.isEmpty()) {
         inFlight.stream()
             .filter(other -> other.isAwaited)
             .findFirst()

@@ -7,10 +7,10 @@ import java.util.concurrent.Semaphore;
 /// Buffers that connections use while they write. An idle connection holds none. Thousands may wait
 /// for their peers or for a disk, so only some get large ones.
 final class ScratchBuffers {
-  /// Space for a few TLS records, so that one write sends several.
-  static final int SIZE = 128 << 10;
+  /// Space for nine TLS records, so that a response's piece of 256 KB takes two writes.
+  static final int SIZE = 152 << 10;
 
-  private static final int MAX_LARGE = 64;
+  private static final int MAX_LARGE = 54;
 
   private final ConcurrentLinkedQueue<ByteBuffer> free = new ConcurrentLinkedQueue<>();
   private final Semaphore unallocated = new Semaphore(MAX_LARGE);
