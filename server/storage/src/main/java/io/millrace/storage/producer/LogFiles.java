@@ -109,9 +109,8 @@ public final class LogFiles {
       if (LinkedSegments.contains(disk, directory, LogNames.offsetIn(name))) {
         throw e;
       }
-      try (Disk.File file = disk.open(path, Disk.OpenMode.EXISTING)) {
-        file.truncate(0);
-      }
+      disk.delete(path); // makes space for the name
+      disk.open(path, Disk.OpenMode.CREATE_NEW).close();
     }
   }
 
