@@ -38,6 +38,9 @@ record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log) {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration QUOTA_CHECK = Duration.ofMillis(100);
 
+  /// After this many throttled responses without records, other repairs get their turn.
+  private static final int MAX_THROTTLED = 20;
+
   /// The replica id with which a follower tells its log end offset.
   private static final int DEBUGGING_CONSUMER = -2;
 
@@ -155,7 +158,7 @@ record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log) {
                         .build()))
             .build();
     try {
-      while (!log.home().damages().isClosed()) {
+      for (int i = 0; i < MAX_THROTTLED && !log.home().damages().isClosed(); i++) {
         FetchResponse response =
             (FetchResponse)
                 peers.send(id, ApiKey.FETCH, FETCH_VERSION, request, clock.deadlineIn(TIMEOUT));
