@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,26 @@ final class SetAsideTest {
     Files.createFile(empty.resolve(LogNames.file(0, LogNames.LOG)));
     try (LogDirectory directory = Fixture.open(path)) {
       assertThat(Fixture.openLog(directory, Fixture.CONFIG).logEndOffset()).isEqualTo(10);
+    }
+  }
+
+  @Test
+  void theSegmentsAfterAnOffsetOutliveATruncation() throws IOException {
+    try (LogDirectory directory = Fixture.open(path)) {
+      PartitionLog log = Fixture.openLog(directory, SMALL_SEGMENTS);
+      for (int i = 0; i < 10; i++) {
+        Fixture.append(log, Fixture.batch(2, 20, i));
+      }
+      long second = log.view().segments().get(1).baseOffset();
+      List<Fixture.Stored> later = Fixture.readAll(log, second, 1000);
+      assertThat(log.reshaping().keepFromIfRoom(20)).isEmpty();
+      Path kept = log.reshaping().keepFromIfRoom(second - 2).orElseThrow();
+      log.truncateTo(second - 2);
+      List<Fixture.Stored> found = new ArrayList<>();
+      for (String name : Fixture.host().disk().list(kept)) {
+        found.addAll(Fixture.batches(ByteBuffer.wrap(Files.readAllBytes(kept.resolve(name)))));
+      }
+      assertThat(found).isNotEmpty().isEqualTo(later);
     }
   }
 
