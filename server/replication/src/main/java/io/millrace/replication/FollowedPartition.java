@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// leader's, so records truncated above it are kept in a file beside the log.
 ///
 /// A replica that is out of sync also sets aside and copies again what [LeaderGaps] names, and
-/// begins anew if it has missed tombstones.
+/// copies the log again if it has missed tombstones.
 ///
 /// [#take] and [#close] are mutually exclusive: nothing from the leader is written once the role
 /// has ended.

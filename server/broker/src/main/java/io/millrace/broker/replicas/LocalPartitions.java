@@ -449,7 +449,7 @@ public final class LocalPartitions implements ImageListener {
       replica.resetTo(0);
     } else if (placement.leader() != brokerId) {
       long lostFrom = log.damage().lostFrom();
-      // The leader may have damage there that nobody has read yet.
+      // The leader may have undetected damage at these offsets.
       log.reshaping()
           .keepFromIfRoom(lostFrom)
           .ifPresent(

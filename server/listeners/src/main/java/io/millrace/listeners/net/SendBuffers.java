@@ -42,7 +42,7 @@ final class SendBuffers {
     owedBytes.addAndGet(bytes);
   }
 
-  /// Divides the heap for waiting replies anew. Without pipelining, a connection needs only one.
+  /// Divides the heap for waiting replies again. Without pipelining, a connection needs only one.
   void shareAmong(int connections) {
     maxOwedBytes =
         Math.min(ResponseQueue.MAX_OWED_BYTES, 2 * maxLargeBytes / Math.max(1, connections));
