@@ -75,6 +75,11 @@ public final class LatestMetadata {
     return isCurrent;
   }
 
+  /// The same for an operation that must not act on stale metadata, and may wait longer.
+  public boolean await(Deadline deadline) throws InterruptedException {
+    return link.isLeading().getAsBoolean() || catchUp(deadline);
+  }
+
   private boolean catchUp(Deadline deadline) throws InterruptedException {
     try {
       ApiMessage response =

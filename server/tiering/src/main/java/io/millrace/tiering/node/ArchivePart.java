@@ -1,6 +1,7 @@
 package io.millrace.tiering.node;
 
 import io.millrace.broker.BrokerServices;
+import io.millrace.broker.api.LatestMetadata;
 import io.millrace.broker.replicas.ReplicaHook;
 import io.millrace.cluster.Node;
 import io.millrace.cluster.Part;
@@ -107,7 +108,9 @@ final class ArchivePart implements Part, ReplicaHook {
                     node.id(), metadata, settings, this::problems, host.clock()),
                 Guard.cluster(Operation.DESCRIBE)),
             // Those who may alter the cluster can give themselves every other right anyway.
-            new Route<>(new RestoreClusterHandler(restore), Guard.cluster(Operation.ALTER)),
+            new Route<>(
+                new RestoreClusterHandler(restore, new LatestMetadata(broker.controller())),
+                Guard.cluster(Operation.ALTER)),
             new Route<>(
                 new SkipLostRecordsHandler(archiver.losses()), Guard.cluster(Operation.ALTER)));
   }

@@ -1,5 +1,6 @@
 package io.millrace.tiering.node;
 
+import io.millrace.broker.api.LatestMetadata;
 import io.millrace.host.StoreAddress;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.Reply;
@@ -13,6 +14,7 @@ import io.millrace.tiering.Catalog;
 import io.millrace.tiering.restore.Backup;
 import io.millrace.tiering.restore.Restore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,10 +22,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Restores a backup into this cluster. An API of Millrace's own.
 public final class RestoreClusterHandler implements ApiHandler<RestoreClusterRequest> {
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
+
   private final Restore restore;
+  private final LatestMetadata latest;
   private final AtomicBoolean isRunning = new AtomicBoolean();
 
-  public RestoreClusterHandler(Restore restore) {
+  public RestoreClusterHandler(Restore restore, LatestMetadata latest) {
+    this.latest = latest;
     this.restore = restore;
   }
 
@@ -59,6 +65,12 @@ public final class RestoreClusterHandler implements ApiHandler<RestoreClusterReq
       return failed(ErrorCode.INVALID_REQUEST, "this broker is restoring already");
     }
     try {
+      // A topic that has just been purged through another broker would count as restored already.
+      if (!latest.await(restore.host().clock().deadlineIn(CATCH_UP_TIMEOUT))) {
+        return failed(
+            ErrorCode.REQUEST_TIMED_OUT,
+            "this broker cannot get the latest metadata from the controller. Try again later");
+      }
       return restore.run(choice);
     } catch (Catalog.Refused e) {
       return failed(e.error(), e.getMessage());

@@ -72,7 +72,7 @@ final class RestoreTruthTest {
       down.stop();
       pass(site, 10);
       site.run(client -> client.admin().topics().purge("plain"));
-      site.restore(archive, -1, "plain");
+      assertThat(site.restore(archive, -1, "plain").topics()).isOne();
       site.write("plain", 10, 15);
       down.restart();
       site.await(site.cluster::isWhole);
