@@ -7,11 +7,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +41,7 @@ final class SharedReader {
     private boolean isGone;
     private boolean isDue;
     private boolean isReadable;
+    private boolean isWaiting;
 
     /// Returns null if the connection cannot be watched.
     abstract Poller.@Nullable Watch watch(Poller poller, Runnable onReadable);
@@ -78,7 +77,9 @@ final class SharedReader {
   private final Semaphore ended = new Semaphore(0);
   private volatile boolean isStopped;
 
-  private final Set<Member> members = new LinkedHashSet<>();
+  /// The connections that may have replies. Reviews skip the others, which may be thousands.
+  private final List<Member> waiting = new ArrayList<>();
+
   private final ArrayDeque<Member> due = new ArrayDeque<>();
   private final List<Member> unflushed = new ArrayList<>();
   private Deadline review = Deadline.NEVER;
@@ -172,7 +173,13 @@ final class SharedReader {
     if (!stays) {
       remove(member);
       member.giveBack();
-    } else if (isReadable && unflushed.add(member) && unflushed.size() >= MAX_UNFLUSHED) {
+      return true;
+    }
+    if (!member.isWaiting && member.hasReplies()) {
+      member.isWaiting = true;
+      waiting.add(member);
+    }
+    if (isReadable && unflushed.add(member) && unflushed.size() >= MAX_UNFLUSHED) {
       flush();
     }
     return true;
@@ -214,7 +221,6 @@ final class SharedReader {
       remove(member);
       member.giveBack();
     } else {
-      members.add(member);
       onReadable.run();
     }
   }
@@ -227,19 +233,19 @@ final class SharedReader {
   }
 
   private void reviewReplies() {
-    for (Member each : members.stream().filter(Member::isOverdue).toList()) {
-      remove(each);
-      each.giveBack();
+    for (Member each : waiting) {
+      if (!each.isGone && each.isOverdue()) {
+        remove(each);
+        each.giveBack();
+      }
+      each.isWaiting = !each.isGone && each.hasReplies();
     }
-    review =
-        members.stream().anyMatch(Member::hasReplies)
-            ? host.clock().deadlineIn(REVIEW)
-            : Deadline.NEVER;
+    waiting.removeIf(each -> !each.isWaiting);
+    review = waiting.isEmpty() ? Deadline.NEVER : host.clock().deadlineIn(REVIEW);
   }
 
   private void remove(Member member) {
     member.isGone = true;
-    members.remove(member);
     load.decrementAndGet();
     if (member.watch != null) {
       member.watch.end();
