@@ -221,7 +221,7 @@ final class OracleTest {
       if (count > 0) {
         assertThat(log.logStartOffset()).isGreaterThanOrEqualTo(start);
         start = log.logStartOffset();
-        directory.home().deletions().runDue(() -> {});
+        directory.home().deletions().runDue(directory::checkpoint);
       }
     }
 
