@@ -116,7 +116,8 @@ final class Alarms {
         } else if (now - lastUsed >= IDLE_NANOS && tryStop()) {
           return;
         }
-      } catch (OutOfMemoryError e) {
+      } catch (RuntimeException | Error e) {
+        // All long waits depend on this thread, so it must outlive a full heap or stack.
         nextRound.set(now + SHORTEST_PAUSE_NANOS);
       }
       while (nextRound.get() > now()) {
