@@ -255,6 +255,7 @@ final class LogLoader {
                         ? SegmentTails.State.UNFORCED
                         : preparation.tails().take(trusted),
                     home.checkpoints().hadUntracedDeletions()),
+                home.checkpoints()::noteUntracedDeletions,
                 maxProducers,
                 nowMs)
             .open();

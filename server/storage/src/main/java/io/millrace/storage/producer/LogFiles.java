@@ -4,6 +4,7 @@ import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.SmallFile;
+import io.millrace.storage.segment.Deletions;
 import io.millrace.storage.segment.LinkedSegments;
 import io.millrace.storage.segment.OffsetIndex;
 import io.millrace.storage.segment.TimeIndex;
@@ -38,12 +39,15 @@ public final class LogFiles {
 
   /// Lists a directory, and removes the leftovers of interrupted deletions and replacements. The
   /// names of deleted segments stay for now, since the checkpoint may still contain these segments.
-  public static LogFiles in(Disk disk, Path directory) throws IOException {
+  ///
+  /// @param beforeUntraced runs before such a name is removed for lack of space
+  public static LogFiles in(Disk disk, Path directory, Deletions.Removal beforeUntraced)
+      throws IOException {
     LogFiles files = new LogFiles(disk, directory);
     files.finishSalvage();
     List<String> names = disk.list(directory);
     for (String name : names) {
-      files.take(name);
+      files.take(name, beforeUntraced);
     }
     for (String name : names) {
       files.removeIfOrphan(name);
@@ -77,7 +81,7 @@ public final class LogFiles {
     }
   }
 
-  private void take(String name) throws IOException {
+  private void take(String name, Deletions.Removal beforeUntraced) throws IOException {
     if (!name.endsWith(LogNames.DELETED)) {
       // Deleted segments do not count: they may have been truncated.
       highestKnown = Math.max(highestKnown, LogNames.offsetIn(name));
@@ -86,7 +90,7 @@ public final class LogFiles {
     LogNames.offset(name, LogNames.SNAPSHOT).ifPresent(snapshots::add);
     LogNames.offset(name, LogNames.LOG + LogNames.DELETED).ifPresent(deleted::add);
     if (name.endsWith(LogNames.LOG + LogNames.DELETED)) {
-      empty(name);
+      empty(name, beforeUntraced);
       hadLeftovers = true;
     } else if (name.endsWith(LogNames.DELETED)
         || name.endsWith(LogNames.TEMPORARY)
@@ -101,7 +105,7 @@ public final class LogFiles {
 
   /// Recovery needs only the name of a deleted segment. The file is replaced, because it may be a
   /// hard link: to an imported directory, to truncated records, or to an operator's snapshot.
-  private void empty(String name) throws IOException {
+  private void empty(String name, Deletions.Removal beforeUntraced) throws IOException {
     Path path = directory.resolve(name);
     try {
       SmallFile.replaceLazily(disk, path, "");
@@ -109,6 +113,7 @@ public final class LogFiles {
       if (LinkedSegments.contains(disk, directory, LogNames.offsetIn(name))) {
         throw e;
       }
+      beforeUntraced.run();
       disk.delete(path); // makes space for the name
       disk.open(path, Disk.OpenMode.CREATE_NEW).close();
     }

@@ -12,6 +12,7 @@ import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.Deletions;
 import io.millrace.storage.segment.LeaderEpochs;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentState;
@@ -90,6 +91,7 @@ public final class LogRecovery {
   private final Path directory;
   private final @Nullable CheckpointedLog state;
   private final Known known;
+  private final Deletions.Removal beforeUntraced;
   private final int maxProducers;
   private final long nowMs;
   private final boolean isCommittedUnflushed;
@@ -99,13 +101,22 @@ public final class LogRecovery {
   private final RecoveredSegments segments;
 
   /// Prepares to recover the log in `directory`.
+  ///
+  /// @param beforeUntraced runs before the last trace of a deleted segment is removed
   public LogRecovery(
-      Disk disk, Path directory, LogConfig config, Known known, int maxProducers, long nowMs)
+      Disk disk,
+      Path directory,
+      LogConfig config,
+      Known known,
+      Deletions.Removal beforeUntraced,
+      int maxProducers,
+      long nowMs)
       throws IOException {
     this.disk = disk;
     this.directory = directory;
     this.state = known.state();
     this.known = known;
+    this.beforeUntraced = beforeUntraced;
     this.maxProducers = maxProducers;
     this.nowMs = nowMs;
     this.isCommittedUnflushed = config.flushing().durability() == Durability.REPLICATED;
@@ -143,7 +154,7 @@ public final class LogRecovery {
       // hide the epochs of the tail.
       epochs.truncateAt(state.offsets().end());
     }
-    LogFiles files = LogFiles.in(disk, directory);
+    LogFiles files = LogFiles.in(disk, directory, beforeUntraced);
     findings.note(files.hadLeftovers(), RecoveryCase.LEFTOVERS_REMOVED);
     findings.note(files.hadSwap(), RecoveryCase.SWAP_SET_ASIDE);
     findings.note(state == null, RecoveryCase.NO_CHECKPOINT);
@@ -243,7 +254,7 @@ public final class LogRecovery {
       for (int i = 0; i < all.size(); i++) {
         producers.checkIndex(all.get(i), exact.segments().get(i), i == all.size() - 1);
       }
-      return finish(LogFiles.in(disk, directory));
+      return finish(LogFiles.in(disk, directory, beforeUntraced));
     }
     return new Opened(
         segments.all(),

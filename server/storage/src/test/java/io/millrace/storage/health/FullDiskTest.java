@@ -217,6 +217,52 @@ final class FullDiskTest {
     }
   }
 
+  /// The start removes the file of a deleted segment, and has no space to create its name again.
+  @Test
+  void segmentsThatAStartRemovedOnAFullDiskAreNotTakenForLost() {
+    LogConfig kept = ConfigBuilder.from(CONFIG).fileDeleteDelayMs(60_000).build();
+    try (Simulation simulation = new Simulation(7)) {
+      SimulatedHost host = simulation.host("node");
+      simulation.run(
+          host,
+          "fill",
+          () -> {
+            LogDirectory directory = LogDirectory.open(host, PATH, OPTIONS);
+            PartitionLog log = directory.openLog(PLAIN, Fixture.TOPIC_ID, kept);
+            for (int i = 0; i < 20; i++) {
+              Fixture.append(log, Fixture.batch(1, 300, i));
+            }
+            log.flush();
+            directory.checkpoint();
+            log.updateConfig(ConfigBuilder.from(kept).retentionBytes(1_000).build());
+            assertThat(log.reshaping().deleteExpired(0)).isPositive();
+          });
+      host.kill();
+      host.restart();
+      simulation.run(
+          host,
+          "start without space",
+          () -> {
+            FaultyDisk disk = new FaultyDisk(host.disk());
+            disk.hasRoomFor = path -> !path.toString().contains(".log.deleted");
+            LogDirectory directory = LogDirectory.open(Fixture.withDisk(host, disk), PATH, OPTIONS);
+            assertThatThrownBy(() -> directory.openLog(PLAIN, Fixture.TOPIC_ID, kept))
+                .isInstanceOf(DiskFullException.class);
+          });
+      host.kill();
+      host.restart();
+      simulation.run(
+          host,
+          "start",
+          () -> {
+            PartitionLog log =
+                LogDirectory.open(host, PATH, OPTIONS).openLog(PLAIN, Fixture.TOPIC_ID, kept);
+            assertThat(log.logStartOffset()).isPositive();
+            assertThat(log.damage().cases()).noneMatch(RecoveryCase::isDamage);
+          });
+    }
+  }
+
   /// Until a replica is placed there, only the background job writes to it.
   @Test
   void aNewDirectoryThatWasFullAtTheStartIsNotTakenForKafkas() {
