@@ -10,6 +10,7 @@ import io.millrace.listeners.request.RequestContext;
 import io.millrace.listeners.route.Route;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FollowMetadataRequest;
 import io.millrace.protocol.message.FollowMetadataResponse;
 import java.io.IOException;
@@ -82,9 +83,15 @@ public final class LatestMetadata {
 
   private boolean catchUp(Deadline deadline) throws InterruptedException {
     try {
-      ApiMessage response =
-          link.channel().send(ApiKey.FOLLOW_METADATA, VERSION, QUESTION, deadline);
-      long offset = ((FollowMetadataResponse) response).committedOffset();
+      var response =
+          (FollowMetadataResponse)
+              link.channel().send(ApiKey.FOLLOW_METADATA, VERSION, QUESTION, deadline);
+      if (response.errorCode() != ErrorCode.NONE.code()) {
+        LOG.debug(
+            "The controller did not tell its committed offset: error {}", response.errorCode());
+        return false;
+      }
+      long offset = response.committedOffset();
       return link.metadata().committed().offset() >= offset
           || link.metadata().awaitInForce(image -> image.offset() >= offset, deadline);
     } catch (ControllerUnavailableException e) {
