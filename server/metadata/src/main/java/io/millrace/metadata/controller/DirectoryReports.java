@@ -24,9 +24,9 @@ final class DirectoryReports {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryReports.class);
   private static final Duration PAUSE_PER_BROKER = Duration.ofMillis(50);
 
-  /// A small cluster pauses as long as one of this size. Brokers raise their stamps twice a second,
-  /// and each commit costs every voter several fsyncs, which producers wait behind.
-  private static final int MIN_BROKERS = 7;
+  /// Brokers raise their stamps twice a second, and each commit costs every voter several fsyncs,
+  /// which producers wait behind.
+  private static final Duration MIN_PAUSE = Duration.ofMillis(350);
 
   private final Clock clock;
   private final ControllerRuntime controller;
@@ -79,8 +79,8 @@ final class DirectoryReports {
       if (!waiting.isEmpty()) {
         ReportDirectories command = new ReportDirectories(List.copyOf(waiting.values()));
         waiting.clear();
-        int brokers = Math.max(MIN_BROKERS, controller.image().brokers().size());
-        nextRound = clock.deadlineIn(PAUSE_PER_BROKER.multipliedBy(brokers));
+        Duration pause = PAUSE_PER_BROKER.multipliedBy(controller.image().brokers().size());
+        nextRound = clock.deadlineIn(pause.compareTo(MIN_PAUSE) > 0 ? pause : MIN_PAUSE);
         var _ = controller.propose(command);
       }
     } finally {
