@@ -175,6 +175,7 @@ final class DamageFeature implements Feature {
       done.node.restart();
       damage = null;
     }
+    isDiskOffline &= damage != null;
     if (world.counts().containsKey("damaged file")) {
 
       for (SimulatedCluster.Node node : world.site().cluster().nodes()) {
