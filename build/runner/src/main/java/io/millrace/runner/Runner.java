@@ -13,6 +13,9 @@ import java.util.concurrent.ExecutionException;
 /// Runs a part of `build/test` on compiled modules. Maven could run the tests too, but only in the
 /// order of the dependencies, in which the longest ones come last.
 public final class Runner {
+  /// The exit code if the time limit came before the end of any test.
+  private static final int NOTHING_RUN = 3;
+
   private Runner() {}
 
   /// The arguments are those of [Options]. The property `spent` has the seconds of the build.
@@ -42,7 +45,14 @@ public final class Runner {
                 .formatted(options.part()));
       }
       if (hasPassed && needsTests(options) && options.limit().isEmpty()) {
-        requireNamedMethods(options, outcomes);
+        requireNamedTests(options, outcomes);
+      }
+      if (hasPassed
+          && options.limit().isPresent()
+          && outcomes.stream().allMatch(each -> Report.tests(each) == 0)) {
+        out.println(
+            "build/test: no test has ended within the time. Allow more, or look for a test that hangs");
+        return NOTHING_RUN;
       }
       report.printTotals(outcomes, jobs.size(), hasPassed, Duration.between(began, Instant.now()));
       return hasPassed ? 0 : 1;
@@ -52,11 +62,12 @@ public final class Runner {
     }
   }
 
-  /// A mistyped method must not pass beside the other items of `-Dtest`.
-  private static void requireNamedMethods(Options options, List<Outcome> outcomes) {
+  /// A mistyped method, or a class of another part, must not pass beside the other items of
+  /// `-Dtest`.
+  private static void requireNamedTests(Options options, List<Outcome> outcomes) {
     List<TestPattern> items = TestPattern.parse(options.properties().getOrDefault("test", "*"));
     for (TestPattern pattern :
-        items.stream().flatMap(each -> each.namedMethods().stream()).toList()) {
+        items.stream().flatMap(each -> each.namedTests().stream()).toList()) {
       if (outcomes.stream()
           .flatMap(each -> each.events().stream())
           .map(event -> event.text().split("[#:\\s]", 3))

@@ -21,11 +21,12 @@ record TestPattern(String text, Pattern classes, Pattern methods) {
     return patterns;
   }
 
-  /// A pattern for each method that this one names, with the class as events name it.
-  List<TestPattern> namedMethods() {
+  /// A pattern for each method that this one names, or else for its class, as events name it.
+  List<TestPattern> namedTests() {
     String[] parts = text.strip().split("#", 2);
-    String simple = parts[0].replaceFirst("\\.java$", "").replaceFirst(".*[./]", "") + "#";
-    return parts.length == 1 ? List.of() : parse(simple + parts[1].replace("+", "," + simple));
+    String simple = parts[0].replaceFirst("\\.java$", "").replaceFirst(".*[./]", "");
+    return parse(
+        parts.length == 1 ? simple : simple + "#" + parts[1].replace("+", "," + simple + "#"));
   }
 
   private static String glob(String text) {

@@ -137,8 +137,21 @@ final class RunnerTest {
         "OneTest",
         "@Test @Tag('long') void endless() throws Exception { Thread.currentThread().join(); }");
     Result result = run("long", "--limit", "0.2s");
-    assertThat(result.exitCode).isZero();
-    assertThat(result.output).contains("0 of 1 classes ran whole");
+    assertThat(result.exitCode).isEqualTo(3);
+    assertThat(result.output)
+        .contains("no test has ended within the time")
+        .doesNotContain("passed");
+  }
+
+  @Test
+  void aNamedClassOfAnotherPartIsRefused() throws Exception {
+    compile("OneTest", "@Test void good() {}");
+    compile("TwoTest", "@Test @Tag('chaos') void other() {}");
+
+    Result result = run("default", "-Dtest=OneTest,TwoTest");
+
+    assertThat(result.exitCode).isEqualTo(2);
+    assertThat(result.output).contains("no test of the part 'default' matches -Dtest=TwoTest");
   }
 
   @Test
