@@ -30,6 +30,9 @@ final class LayoutTest {
       Pattern.compile("(?m)^import (?:static )?([a-z0-9.]+)\\.[A-Z]");
   private static final Pattern TAG = Pattern.compile("@Tag\\(\"(\\w*)");
 
+  private static final Pattern UNUSUAL_TAG =
+      Pattern.compile(" *@(Tag\\([^\"]|[a-z.]+\\.Tags?\\().*");
+  private static final Pattern SUPERCLASS = Pattern.compile("\\bextends (?:\\w+\\.)*(\\w+Test)\\b");
   private static final Pattern TEST_METHOD =
       Pattern.compile(" +@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b.*");
   private static final Pattern TYPE =
@@ -62,6 +65,9 @@ final class LayoutTest {
         root,
         "cli/src/test/java/d/BaseTest.java",
         "@Tag(LONG)\nabstract class BaseTest {\n  @Test");
+    write(root, "cli/src/test/java/d/FullTest.java", "@org.junit.jupiter.api.Tag(\"long\")");
+    write(root, "cli/src/test/java/d/ParentTest.java", "@Tag(\"chaos\")\nclass ParentTest {}");
+    write(root, "cli/src/test/java/d/ChildTest.java", "class ChildTest extends ParentTest {}");
     for (int i = 0; i < MAX_TYPES_IN_A_PACKAGE; i++) {
       write(root, "server/broker/src/test/java/b/T" + i + ".java", "");
     }
@@ -76,7 +82,9 @@ final class LayoutTest {
             each -> assertThat(each).startsWith("TwoTest has a test that never runs"),
             each -> assertThat(each).startsWith("BaseTest has a test"),
             each -> assertThat(each).startsWith("BaseTest has a tag"),
+            each -> assertThat(each).startsWith("FullTest has a tag"),
             each -> assertThat(each).startsWith("Contract has the tag long"),
+            each -> assertThat(each).startsWith("ChildTest inherits the tag chaos"),
             each ->
                 assertThat(each).startsWith("The test package b in server/broker has 41 types"));
   }
@@ -94,6 +102,7 @@ final class LayoutTest {
       if (source.isTest) {
         sizes.merge(source.packageName + " in " + source.module, 1, Integer::sum);
         checkTags(source, violations);
+        checkInheritedTags(source, sources, violations);
         checkTestClasses(source, sources, violations);
       } else if (!USERS_OF_FEATURES.contains(source.module)) {
         checkImports(source, features, violations);
@@ -125,8 +134,8 @@ final class LayoutTest {
 
   /// `build/test` finds the tests of a part by the text of their tag, in classes named `*Test`.
   private static void checkTags(Source source, List<String> violations) {
-    if (source.text.lines().anyMatch(line -> line.matches(" *@Tag\\([^\"].*"))) {
-      violations.add(source.name + " has a tag that no part finds. Write it as a string literal.");
+    if (source.text.lines().anyMatch(UNUSUAL_TAG.asMatchPredicate())) {
+      violations.add(source.name + " has a tag that no part finds. Write it as @Tag(\"name\").");
     }
     for (Matcher tag = TAG.matcher(source.text); tag.find(); ) {
       if (!TAGS.contains(tag.group(1))) {
@@ -138,6 +147,21 @@ final class LayoutTest {
             "%s has the tag %s, where no part finds it. Tag the test classes."
                 .formatted(source.name, tag.group(1)));
       }
+    }
+  }
+
+  /// JUnit gives a class the tags of its superclass, but `build/test` would not find it by them.
+  private static void checkInheritedTags(Source source, List<Source> all, List<String> violations) {
+    for (Matcher parent = SUPERCLASS.matcher(source.text); parent.find(); ) {
+      all.stream()
+          .filter(each -> each.isTest && each.name.equals(parent.group(1)))
+          .flatMap(each -> TAG.matcher(each.text).results())
+          .filter(tag -> !tag.group(1).equals("slow") && !source.text.contains(tag.group()))
+          .map(
+              tag ->
+                  "%s inherits the tag %s, where no part finds it. Repeat the tag."
+                      .formatted(source.name, tag.group(1)))
+          .forEach(violations::add);
     }
   }
 
