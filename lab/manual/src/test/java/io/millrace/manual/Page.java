@@ -9,6 +9,8 @@ import java.util.regex.Pattern;
 /// Finds the examples of a Markdown page, in the order in which a reader meets them.
 final class Page {
   private static final Pattern FENCE = Pattern.compile("( *)(`{3,}|~{3,}) *(.*)");
+  private static final Pattern INDENTED = Pattern.compile("( {4}|\t).*\\S.*");
+  private static final Pattern QUOTED_CODE = Pattern.compile(" *>[ >]*(```|~~~| {5}\\S).*");
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
   private static final Pattern HERE_DOCUMENT = Pattern.compile("(?<!<)<< *['\"]?(\\w+)");
   private static final Pattern CONTINUED = Pattern.compile("(\\\\|\\||&&)$");
@@ -40,6 +42,11 @@ final class Page {
     isAfterCode &= line.isBlank();
     if (line.startsWith("#")) {
       section = line.replaceFirst("#+ *", "");
+    }
+    boolean isAfterBlank = index == 0 || lines.get(index - 1).isBlank();
+    if ((isAfterBlank && INDENTED.matcher(line).matches()) || QUOTED_CODE.matcher(line).matches()) {
+      // Such a block has no language, so it fails unless it has a rule.
+      add("", List.of(new Text(index + 1, line.strip())));
     }
     for (Matcher span = SPAN.matcher(line); span.find(); ) {
       add(Example.SPAN, List.of(new Text(index + 1, span.group(1))));

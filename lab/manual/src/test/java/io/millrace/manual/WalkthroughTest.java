@@ -92,6 +92,12 @@ final class WalkthroughTest {
   }
 
   @Test
+  void indentedAndQuotedBlocksAreNotOverlooked() {
+    assertFails(page("Then:\n\n    true"), "page.md:3", "exempt it");
+    assertFails(page("> ```sh\n> true\n> ```"), "page.md:1", "exempt it");
+  }
+
+  @Test
   void anExemptionMustFitExactlyOneStep() {
     Plan page = page("```sh\necho a\necho b\n```");
     assertThatThrownBy(() -> page.step("echo c").exempt("gone")).hasMessageContaining("fits []");
