@@ -69,7 +69,8 @@ final class Remove extends AdminCommand {
     }
     if (isVoter) {
       retries.run(() -> client.removeVoter(node));
-      out.println(RemoveVoter.outcome(node, quorum.currentVoters().size() - 1));
+      // The voters may have changed during the question or the drain.
+      out.println(RemoveVoter.outcome(node, retries.get(() -> RemoveVoter.voters(client))));
       out.flush();
     }
     if (broker.isPresent()) {

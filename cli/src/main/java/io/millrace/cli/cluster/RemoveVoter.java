@@ -32,14 +32,15 @@ final class RemoveVoter extends AdminCommand {
     } catch (IOException _) {
       // The removal has succeeded. The earlier list is wrong only after a concurrent change.
     }
-    out.println(outcome(node, (int) voters.stream().filter(each -> each != node).count()));
+    out.println(outcome(node, voters));
   }
 
-  private static List<Integer> voters(ClusterOperations client) throws IOException {
+  static List<Integer> voters(ClusterOperations client) throws IOException {
     return Remove.quorum(client).currentVoters().stream().map(each -> each.replicaId()).toList();
   }
 
-  static String outcome(int node, int votersLeft) {
+  static String outcome(int node, List<Integer> voters) {
+    long votersLeft = voters.stream().filter(each -> each != node).count();
     return "node %d does not vote any more; voters left: %d%s"
         .formatted(
             node,
