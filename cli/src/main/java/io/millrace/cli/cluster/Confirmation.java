@@ -4,12 +4,12 @@ import io.millrace.cli.text.Terminal;
 import java.io.IOException;
 import picocli.CommandLine.Option;
 
-/// The question before a node is drained or removed. It is asked only at a terminal, because
-/// scripts run these commands without `--yes`.
+/// The question before a node is drained or removed. It is asked only if the command was typed,
+/// because scripts run these commands without `--yes`, also at a terminal.
 final class Confirmation {
   @Option(
       names = "--yes",
-      description = "Skips the confirmation, which is asked only at a terminal.")
+      description = "Skips the confirmation, which is asked at a terminal, but not in a script.")
   private boolean isSure;
 
   private boolean isDeclined;
@@ -23,7 +23,7 @@ final class Confirmation {
   boolean confirm(Plan plan) throws IOException, InterruptedException {
     isDeclined =
         !isSure
-            && Terminal.isPresent()
+            && Terminal.isCommandTyped()
             && !Terminal.confirms("This will " + plan.describe() + ". Continue?");
     return !isDeclined;
   }

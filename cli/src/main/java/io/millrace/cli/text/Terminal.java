@@ -3,6 +3,7 @@ package io.millrace.cli.text;
 import io.millrace.schema.text.Printable;
 import java.io.Console;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -20,6 +21,23 @@ public final class Terminal {
 
   public static boolean isPresent() {
     return console() != null;
+  }
+
+  /// Whether a person has typed this command at a terminal. An interactive shell makes each command
+  /// the leader of the terminal's foreground process group, and a script does not. Only Linux
+  /// tells.
+  public static boolean isCommandTyped() {
+    if (!isPresent()) {
+      return false;
+    }
+    try {
+      String status = Files.readString(Path.of("/proc/self/stat"), StandardCharsets.ISO_8859_1);
+      // After the program's name: state, parent, group, session, terminal, foreground group.
+      String foreground = status.substring(status.lastIndexOf(')') + 2).split(" ", -1)[5];
+      return Long.parseLong(foreground) == ProcessHandle.current().pid();
+    } catch (IOException e) {
+      return true;
+    }
   }
 
   /// Whether standard input is typed.

@@ -87,6 +87,8 @@ final class NodeCommandsTest {
       assertThat(shell.run("echo n | millrace cluster drain 3").out())
           .startsWith("broker 3 holds nothing")
           .hasLineCount(1);
+      // The shell runs two commands, as a script does.
+      assertDone(atTerminal(shell, "drain 3 && true", "n"), "broker 3 holds nothing");
       assertDone(atTerminal(shell, "remove 3", "y"), "node 3 is removed");
       assertDone(atTerminal(shell, "remove 2 --yes", "n"), "node 2 is removed");
     }
@@ -96,7 +98,8 @@ final class NodeCommandsTest {
   private static Shell.Result atTerminal(Shell shell, String command, String typed)
       throws Exception {
     return shell.run(
-        "script -qec '\"$LAUNCHER\" cluster %s' /dev/null <<< '%s'".formatted(command, typed));
+        "SHELL=/bin/bash script -qec '\"$LAUNCHER\" cluster %s' /dev/null <<< '%s'"
+            .formatted(command, typed));
   }
 
   private static void assertDone(Shell.Result result, String output) {
