@@ -94,11 +94,12 @@ final class StorageNemesis {
     if (recorded.stream().anyMatch(each -> each.stamp() <= old.offset())) {
       return;
     }
-    // After an undelete one replica may be the only complete one. Its loss needs an operator.
+    // After an undelete, or errors of other disks, one replica may be the only complete one. Its
+    // loss
+    // needs an operator.
     if (cluster.image().topics().all().stream()
-        .filter(topic -> !cluster.image().topics().trash().deletionsOf(topic.id()).isEmpty())
         .flatMap(topic -> topic.partitions().values().stream())
-        .anyMatch(each -> !each.isCompleteWithout(node.id()))) {
+        .anyMatch(each -> each.replicas().size() > 1 && !each.isCompleteWithout(node.id()))) {
       return;
     }
     note.accept(ClusterNemesis.Fault.DISK_GOES_BACK, node);

@@ -217,7 +217,6 @@ final class DamageFeature implements Feature {
     Damage done = damage;
     isDiskOffline |=
         done != null
-            && done.file.endsWith("meta.properties")
             && warning.contains("offline until restart")
             && warning.contains(done.file.toString());
     Matcher line = LOGGED.matcher(warning);

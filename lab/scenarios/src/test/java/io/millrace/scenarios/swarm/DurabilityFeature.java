@@ -36,8 +36,11 @@ final class DurabilityFeature implements Feature {
   @Override
   public void audit() {
     SimulatedCluster cluster = world.site().cluster();
-    if (world.counts().containsKey("durability audit")
-        || world.counts().containsKey("damaged file")) {
+    if (world.counts().containsKey("durability audit")) {
+      return;
+    } else if (world.counts().containsKey("damaged file")) {
+      // Its records are not in the ledger, so a reported loss could not excuse them.
+      world.count("durability skipped after damage");
       return;
     }
     world.count("durability audit");
