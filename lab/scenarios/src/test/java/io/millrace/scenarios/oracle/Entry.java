@@ -54,6 +54,9 @@ public final class Entry {
   /// Why it may be absent from now on, whatever the settings become.
   @Nullable Excuse excuse;
 
+  /// Whether compaction may have removed it. The other rules remove only the beginning of a log.
+  boolean mayBeCompacted;
+
   /// Why a restore has lacked it. Unlike a rule of the topic, that may leave earlier values of its
   /// key.
   @Nullable Excuse gap;

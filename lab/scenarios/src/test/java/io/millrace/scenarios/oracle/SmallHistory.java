@@ -49,11 +49,21 @@ final class SmallHistory {
     append(offset + 2, "u" + offset).dueNanos = nanos;
   }
 
-  private Entry append(long offset, String key) {
+  /// Sends a record that may or may not be in the log.
+  void sendWithoutResponse(String key) {
+    var _ = send(key);
+  }
+
+  private Entry send(String key) {
     Entry entry =
         ledger.add(key.replace("-", ""), key.startsWith("-"), nanos / 1_000_000, new ArrayList<>());
     entry.topic = topic;
     topic.entries.add(entry);
+    return entry;
+  }
+
+  private Entry append(long offset, String key) {
+    Entry entry = send(key);
     topic.place(entry, 0, offset);
     log.put(offset, entry);
     return entry;

@@ -26,6 +26,9 @@ public final class TopicAudit {
   /// The last present record of each key in each partition.
   private final Map<String, Entry> newest = new HashMap<>();
 
+  /// The offset of the first present record of each partition.
+  private final Map<Integer, Long> firstOffsets = new HashMap<>();
+
   /// What a cluster serves of a topic, once all its transactions have ended.
   ///
   /// @param ends the end offsets, by partition
@@ -57,6 +60,7 @@ public final class TopicAudit {
       Checks.require(present.add(entry), () -> entry + " is there twice");
       topic.place(entry, record.partition(), record.offset());
       newest.put(slot(entry), entry);
+      firstOffsets.merge(record.partition(), record.offset(), Math::min);
     }
   }
 
@@ -85,6 +89,7 @@ public final class TopicAudit {
     for (Entry entry : topic.entries) {
       if (entry.topic == topic && (entry.dueNanos != Entry.NEVER || present.contains(entry))) {
         entry.excuse = removal(entry).orElse(null);
+        entry.mayBeCompacted = mayBeCompacted(entry);
       }
     }
   }
@@ -147,6 +152,38 @@ public final class TopicAudit {
                         topic.entries.stream()
                             .filter(each -> slot(each).equals(slot(entry)))
                             .toList()));
+    Checks.require(
+        loss.isPresent()
+            || entry.offset < firstOffsets.getOrDefault(entry.partition, Long.MAX_VALUE)
+            || mayBeCompacted(entry)
+            || mayHaveExpiredBeforeUpload(entry),
+        () ->
+            "%s is missing behind records that are there, where only compaction removes any"
+                .formatted(entry));
+  }
+
+  /// Retention deletes a segment that is not uploaded yet, while the store may keep earlier ones.
+  private boolean mayHaveExpiredBeforeUpload(Entry entry) {
+    return topic.partition(entry.partition).wasTiered
+        && ownRemoval(entry, 0)
+            .filter(each -> each == Excuse.RETENTION_TIME || each == Excuse.RETENTION_SIZE)
+            .isPresent();
+  }
+
+  /// Checks a record that a table or a mirror has. The topic must have committed it.
+  void checkCommitted(String audit, Entry entry) {
+    boolean mayBeOfNamesake = entry.isByName && entry.topic != topic;
+    // The audit of the topic judges those that were acknowledged.
+    if (!present.contains(entry) && entry.dueNanos == Entry.NEVER && !mayBeOfNamesake) {
+      entry.excuse = removal(entry).orElse(null);
+      ledger
+          .excuses()
+          .require(
+              audit,
+              entry.id,
+              excuse(entry),
+              () -> "%s is in the %s, but its topic has not committed it".formatted(entry, audit));
+    }
   }
 
   /// Why a reader of the topic may have missed a record.
@@ -156,30 +193,56 @@ public final class TopicAudit {
 
   /// The documented rule that may have removed a record.
   Optional<Excuse> removal(Entry entry) {
-    return ownRemoval(entry).or(() -> replacement(entry));
+    return ownRemoval(entry, 0).or(() -> replacement(entry));
   }
 
-  private Optional<Excuse> ownRemoval(Entry entry) {
+  /// @param minOffset the lowest offset that the record may have, if its offset is unknown
+  private Optional<Excuse> ownRemoval(Entry entry, long minOffset) {
     if (entry.excuse != null || entry.partition >= contents.ends.size()) {
       return Optional.ofNullable(entry.excuse);
     }
-    long ageMs = (ledger.nanos() - entry.sentNanos) / 1_000_000 + contents.skewMs;
-    return entry.isTombstone && topic.mayDropTombstones(ageMs)
+    return isExpiredTombstone(entry)
         ? Optional.of(Excuse.EXPIRED_TOMBSTONE)
-        : topic.expiry(entry, contents.latestMs);
+        : topic.expiry(entry, minOffset, contents.latestMs);
+  }
+
+  private boolean isExpiredTombstone(Entry entry) {
+    long ageMs = (ledger.nanos() - entry.sentNanos) / 1_000_000 + contents.skewMs;
+    return entry.isTombstone && topic.mayDropTombstones(ageMs);
+  }
+
+  private boolean hasPresentSuccessor(Entry entry) {
+    Entry last = newest.get(slot(entry));
+    return last != null && last.offset > entry.offset;
+  }
+
+  /// Whether a record may be gone while earlier ones of its partition are there.
+  private boolean mayBeCompacted(Entry entry) {
+    return entry.mayBeCompacted
+        || isExpiredTombstone(entry)
+        || (topic.mayCompact()
+            && (hasPresentSuccessor(entry)
+                || topic
+                    .successors(entry)
+                    .anyMatch(
+                        each ->
+                            each.mayBeCompacted
+                                || isExpiredTombstone(each)
+                                || topic.loss(each).isPresent())));
   }
 
   private Optional<Excuse> replacement(Entry entry) {
     if (!topic.mayCompact()) {
       return Optional.empty();
     }
-    Entry last = newest.get(slot(entry));
-    if (last != null && last.offset > entry.offset) {
+    if (hasPresentSuccessor(entry)) {
       return Optional.of(Excuse.COMPACTION);
     }
     return topic
             .successors(entry)
-            .anyMatch(each -> ownRemoval(each).isPresent() || topic.loss(each).isPresent())
+            .anyMatch(
+                each ->
+                    ownRemoval(each, entry.offset + 1).isPresent() || topic.loss(each).isPresent())
         ? Optional.of(Excuse.REMOVED_SUCCESSOR)
         : Optional.empty();
   }

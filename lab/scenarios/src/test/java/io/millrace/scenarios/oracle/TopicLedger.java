@@ -50,6 +50,7 @@ public final class TopicLedger {
 
   private final Map<Integer, PartitionLedger> partitions = new TreeMap<>();
   private boolean mayCompact;
+  private boolean mayHaveCompacted;
   private long tombstoneMs = Long.MAX_VALUE;
   private long retentionMs = Long.MAX_VALUE;
   private long retentionBytes = Long.MAX_VALUE;
@@ -72,6 +73,22 @@ public final class TopicLedger {
     private long untieredTo;
 
     boolean wasTieredBySetting;
+
+    /// Whether it has been read from the store, by its setting or after a restore.
+    boolean wasTiered;
+
+    /// The first offset from `from` on that no record is known to have.
+    private long firstFreeOffset(long from) {
+      return LongStream.iterate(from, offset -> offset + 1)
+          .filter(this::isFree)
+          .findFirst()
+          .orElseThrow();
+    }
+
+    private boolean isFree(long offset) {
+      Entry holder = holders.get(offset);
+      return holder == null || holder.isAbandoned;
+    }
   }
 
   TopicLedger(Uuid id, String name) {
@@ -100,6 +117,7 @@ public final class TopicLedger {
   void apply(Config config) {
     List<String> policy = config.get(TopicKeys.CLEANUP_POLICY);
     mayCompact |= policy.contains("compact") && !config.get(TopicKeys.REMOTE_STORAGE_ENABLE);
+    mayHaveCompacted |= policy.contains("compact");
     tombstoneMs = lower(tombstoneMs, config.get(TopicKeys.DELETE_RETENTION_MS));
     if (policy.contains("delete")) {
       retentionMs = lower(retentionMs, config.get(TopicKeys.RETENTION_MS));
@@ -112,6 +130,7 @@ public final class TopicLedger {
     if (partition.wasTieredBySetting && !isEnabled) {
       partition.untieredTo = Math.max(partition.untieredTo, storeEnd);
     }
+    partition.wasTiered |= isTiered;
     partition.wasTieredBySetting = isTiered && (isEnabled || partition.wasTieredBySetting);
   }
 
@@ -131,16 +150,26 @@ public final class TopicLedger {
     return mayCompact;
   }
 
+  /// Whether the topic has ever had the policy `compact`.
+  boolean mayHaveCompacted() {
+    return mayHaveCompacted;
+  }
+
+  boolean hasReportedLoss() {
+    return partitions.values().stream().anyMatch(each -> !each.losses.isEmpty());
+  }
+
   boolean mayDropTombstones(long ageMs) {
     return mayCompact && ageMs >= tombstoneMs;
   }
 
   /// The rule that may have moved the start of the partition beyond a record.
   ///
+  /// @param minOffset the lowest offset that the record may have, if its offset is unknown
   /// @param latestMs the latest time that any node has seen
-  Optional<Excuse> expiry(Entry entry, long latestMs) {
+  Optional<Excuse> expiry(Entry entry, long minOffset, long latestMs) {
     PartitionLedger partition = partition(entry.partition);
-    long offset = Math.max(entry.offset, 0);
+    long offset = entry.offset < 0 ? partition.firstFreeOffset(minOffset) : entry.offset;
     if (offset < partition.trimmedTo) {
       return Optional.of(Excuse.TRIM);
     } else if (offset < partition.untieredTo) {
@@ -251,9 +280,7 @@ public final class TopicLedger {
 
   /// Whether a span has a lost offset that no record is known to have.
   private boolean hasLostFreeOffset(Entry entry, Span span) {
-    return lostOffsets(entry, span)
-        .mapToObj(partition(entry.partition).holders::get)
-        .anyMatch(holder -> holder == null || holder.isAbandoned);
+    return lostOffsets(entry, span).anyMatch(partition(entry.partition)::isFree);
   }
 
   Optional<Excuse> lostMarker(Entry entry) {
