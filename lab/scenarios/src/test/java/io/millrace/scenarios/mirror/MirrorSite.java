@@ -319,7 +319,7 @@ public final class MirrorSite {
     return records(topic).stream().map(each -> each.offset() + "=" + each.value()).toList();
   }
 
-  Map<TopicPartition, Long> offsets(String group) {
+  public Map<TopicPartition, Long> offsets(String group) {
     return ask(client -> client.admin().groups().offsets(group));
   }
 

@@ -445,6 +445,65 @@ final class ExcusesTest {
   }
 
   @Test
+  void aTrimDoesNotRemoveASuccessorWhoseOffsetIsUnknown() {
+    SmallHistory history = newHistory();
+    history.set("cleanup.policy", "compact");
+    history.sendWithoutResponse("b");
+    history.topic.partition(0).trimmedTo = 1;
+
+    assertThatThrownBy(history.without(0, 1)::settle).hasMessageContaining(LOST);
+  }
+
+  @Test
+  void retentionExcusesNoHole() {
+    SmallHistory history = newHistory();
+    history.set("retention.ms", "500");
+
+    history.without(0, 1).settle();
+    assertThatThrownBy(history.without(1)::settle).hasMessageContaining("behind records");
+  }
+
+  @Test
+  void aCopyHasNoRecordThatItsTopicHasNotCommitted() {
+    SmallHistory history = newHistory();
+    history.transact(3, true);
+    history.at(3).isAborted = false; // Its producer was killed before it heard of that.
+    TopicAudit source = history.without(3);
+    TableAudit table = table(history);
+    table.checkRows(List.of(history.row(3, 3)));
+
+    assertThatThrownBy(() -> table.checkCommitted(source)).hasMessageContaining("not committed");
+    assertThatThrownBy(() -> new MirrorAudit().check(source, history.recordsWithout()))
+        .hasMessageContaining("not committed");
+  }
+
+  @Test
+  void aMirrorHaltsOnlyWithACause() {
+    SmallHistory history = newHistory();
+    Runnable check =
+        () ->
+            new MirrorAudit()
+                .checkHalted(
+                    history.without(),
+                    "the source no longer has offsets 1 to 2",
+                    history.recordsWithout());
+
+    assertThatThrownBy(check::run).hasMessageContaining("without a cause");
+    history.reportLost("keyed0", 1);
+    check.run();
+  }
+
+  @Test
+  void aGroupIsNotAheadInAMirror() {
+    SmallHistory history = newHistory();
+    GroupAudit groups = groupAtOffset2(history);
+
+    groups.checkCopied(position(history), 2);
+    assertThatThrownBy(() -> groups.checkCopied(position(history), 3))
+        .hasMessageContaining("never reached");
+  }
+
+  @Test
   void noLossExcusesASchemaIdThatIsGivenTwice() {
     SchemaAudit schemas = firstSchemaIsLost(newHistory());
     schemas.onRequest("s2", Span.open(0, 2));

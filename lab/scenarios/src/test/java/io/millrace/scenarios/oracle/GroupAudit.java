@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// Judges consumer groups. A group is never ahead of what it has processed, and keeps its offsets.
@@ -103,6 +104,23 @@ public final class GroupAudit {
                         "a restart has changed %s from %s to %s"
                             .formatted(each, before.get(each), after.get(each))));
     check(after, next);
+  }
+
+  /// Checks the offset that a group has in a mirror, after [#check]. A failover must skip no
+  /// record.
+  public void checkCopied(Position position, long offset) {
+    checkProcessed(position, offset);
+    LongStream sent =
+        commits.stream()
+            .filter(each -> each.position.group.equals(position.group))
+            .filter(each -> each.position.partition == position.partition)
+            .mapToLong(each -> each.offset);
+    LongStream seen = audited.values().stream().mapToLong(each -> each.getOrDefault(position, -1L));
+    Checks.require(
+        LongStream.concat(sent, seen).anyMatch(each -> each >= offset),
+        () ->
+            "%s is at offset %d in the mirror, which it has never reached"
+                .formatted(position, offset));
   }
 
   /// The last acknowledged commit counts, or one that may have overtaken it.

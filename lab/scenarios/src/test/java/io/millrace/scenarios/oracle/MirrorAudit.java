@@ -2,6 +2,7 @@ package io.millrace.scenarios.oracle;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.mirror.copy.HaltException;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.FetchResponse;
@@ -65,7 +66,33 @@ public final class MirrorAudit {
     fetched.add(tombstoneId);
   }
 
-  public void check(TopicAudit source, List<StoredRecord<String, String>> copy) {
+  /// Checks a copy that has halted, before its operator cuts it. The history of its topic must have
+  /// a cause for the halt.
+  public void checkHalted(
+      TopicAudit source, String reason, List<StoredRecord<String, String>> copy) {
+    Checks.require(
+        hasCause(source.topic, reason),
+        () -> "the mirror has halted %s without a cause: %s".formatted(source.topic, reason));
+    var _ = checkRecords(source, copy);
+  }
+
+  private static boolean hasCause(TopicLedger topic, String reason) {
+    boolean hasTransactions = topic.entries.stream().anyMatch(each -> each.isTransactional);
+    if (reason.startsWith("the source has deleted it") || reason.startsWith("it was recreated")) {
+      return topic.mayBeDeleted;
+    } else if (reason.startsWith("the source has deleted offsets")) {
+      return hasTransactions;
+    } else if (reason.startsWith("the source no longer has offsets")) {
+      return topic.hasReportedLoss();
+    } else if (HaltException.isMissedMarker(reason)) {
+      return hasTransactions && (topic.mayHaveCompacted() || topic.hasReportedLoss());
+    }
+    return reason.contains("longer than delete.retention.ms") && topic.mayHaveCompacted();
+  }
+
+  /// Checks the records of a copy by themselves. Returns those that are at their offsets.
+  private static Set<Entry> checkRecords(
+      TopicAudit source, List<StoredRecord<String, String>> copy) {
     Excuses excuses = source.ledger.excuses();
     Set<Entry> copied = new HashSet<>();
     for (StoredRecord<String, String> record : copy) {
@@ -80,6 +107,7 @@ public final class MirrorAudit {
             source.topic.lostMarker(entry),
             () -> entry + " was aborted, but is in the mirror");
       }
+      source.checkCommitted(NAME, entry);
       if (record.partition() == entry.partition && record.offset() == entry.offset) {
         copied.add(entry);
       } else if (entry.offset >= 0) {
@@ -90,6 +118,13 @@ public final class MirrorAudit {
             () -> "the mirror has %s at %s".formatted(entry, record.place()));
       }
     }
+    return copied;
+  }
+
+  /// Checks a copy that has caught up.
+  public void check(TopicAudit source, List<StoredRecord<String, String>> copy) {
+    Excuses excuses = source.ledger.excuses();
+    Set<Entry> copied = checkRecords(source, copy);
     for (Entry entry : source.present) {
       source.removal(entry).ifPresent(excuse -> removed.putIfAbsent(entry, excuse));
       if (!copied.contains(entry)) {

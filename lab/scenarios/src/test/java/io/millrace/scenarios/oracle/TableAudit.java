@@ -64,8 +64,14 @@ public final class TableAudit {
     Checks.require(rows.keySet().containsAll(before), () -> "table " + topic + " has lost rows");
   }
 
+  /// Checks that the topic has committed the rows of [#checkRows].
+  public void checkCommitted(TopicAudit source) {
+    rows.keySet().forEach(entry -> source.checkCommitted(NAME, entry));
+  }
+
   /// Compares the rows of [#checkRows] with the topic, which the table has caught up with.
   public void checkComplete(TopicAudit source) {
+    checkCommitted(source);
     for (Entry entry : source.present) {
       Row row = rows.get(entry);
       Supplier<String> failure =

@@ -1,6 +1,7 @@
 package io.millrace.scenarios.swarm;
 
 import io.millrace.broker.fixture.SimulatedProgram;
+import io.millrace.scenarios.mirror.MirrorSite;
 import io.millrace.scenarios.oracle.Checks;
 import io.millrace.scenarios.oracle.Ledger;
 import io.millrace.scenarios.oracle.Rewind;
@@ -42,6 +43,11 @@ interface Feature {
 
   /// Checks the cluster after a shift, when it is healthy and all programs have ended.
   default void audit() {}
+
+  /// Checks what a mirror has copied besides records, after [#audit].
+  ///
+  /// @throws IllegalStateException while the mirror is behind
+  default void auditMirror(MirrorSite copy) {}
 
   /// Describes what clients see. A restart must not change it.
   default String observe() {

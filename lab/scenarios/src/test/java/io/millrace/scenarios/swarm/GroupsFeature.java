@@ -8,9 +8,11 @@ import io.millrace.client.Client;
 import io.millrace.client.Subscription;
 import io.millrace.client.error.ClientException;
 import io.millrace.metadata.Topic;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetCommitResponse;
+import io.millrace.scenarios.mirror.MirrorSite;
 import io.millrace.scenarios.oracle.Entry;
 import io.millrace.scenarios.oracle.GroupAudit;
 import io.millrace.scenarios.oracle.GroupAudit.Position;
@@ -26,6 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /// Consumer groups, which [GroupAudit] judges.
 final class GroupsFeature implements Feature {
@@ -108,25 +111,24 @@ final class GroupsFeature implements Feature {
   }
 
   private Map<Position, Long> offsets() {
-    return world.ask(
-        "the offsets of groups",
-        client -> {
-          Map<Position, Long> offsets = new LinkedHashMap<>();
-          for (String group : groups) {
-            new TreeMap<>(client.admin().groups().offsets(group))
-                .forEach(
-                    (partition, offset) ->
-                        world
-                            .image()
-                            .topic(partition.topic())
-                            .ifPresent(
-                                topic ->
-                                    offsets.put(
-                                        new Position(group, topic.id(), partition.partition()),
-                                        offset)));
-          }
-          return offsets;
-        });
+    return world.ask("the offsets of groups", client -> offsets(client.admin().groups()::offsets));
+  }
+
+  private Map<Position, Long> offsets(Function<String, Map<TopicPartition, Long>> ofGroup) {
+    Map<Position, Long> offsets = new LinkedHashMap<>();
+    for (String group : groups) {
+      new TreeMap<>(ofGroup.apply(group))
+          .forEach(
+              (partition, offset) ->
+                  world
+                      .image()
+                      .topic(partition.topic())
+                      .ifPresent(
+                          topic ->
+                              offsets.put(
+                                  new Position(group, topic.id(), partition.partition()), offset)));
+    }
+    return offsets;
   }
 
   @Override
@@ -135,6 +137,21 @@ final class GroupsFeature implements Feature {
     world.attend();
     audit.check(offsets, nextOffsets());
     world.count("group audit");
+  }
+
+  @Override
+  public void auditMirror(MirrorSite copy) {
+    Map<Position, Long> copied = offsets(copy::offsets);
+    copied.forEach(audit::checkCopied);
+    offsets()
+        .forEach(
+            (position, offset) -> {
+              if (copied.getOrDefault(position, -1L) < offset) {
+                throw new IllegalStateException(
+                    "%s is at %d, but in the mirror at %s"
+                        .formatted(position, offset, copied.get(position)));
+              }
+            });
   }
 
   @Override

@@ -90,6 +90,11 @@ final class MirrorFeature implements Feature {
       world.await("the copy is read", () -> succeeds(() -> copied.addAll(copy.records(topic))));
       audit.check(TopicReader.read(world, world.site(), topic), copied);
     }
+    for (Feature feature : world.features()) {
+      world.await(
+          "the mirror has the state of " + feature.getClass().getSimpleName(),
+          () -> succeeds(() -> feature.auditMirror(copy)));
+    }
     world.count("mirror audit");
   }
 
@@ -99,6 +104,7 @@ final class MirrorFeature implements Feature {
       if (topic.state().equals("halted")) {
         world.count("halted mirror");
         if (isAtSource(topic)) {
+          checkHalted(copy, topic);
           copy.order(MirrorSite.command("resume").topics(List.of(topic.name())).truncates(true));
         } else if (!topic.name().startsWith("_")) {
           copy.run(client -> client.admin().topics().purge(topic.name()));
@@ -117,6 +123,14 @@ final class MirrorFeature implements Feature {
                           == world.image().topic(name).orElseThrow().partitionCount())) {
         throw new IllegalStateException(name + " is behind in " + status);
       }
+    }
+  }
+
+  private void checkHalted(MirrorSite copy, DescribedMirrorTopic topic) {
+    if (world.topics("").contains(topic.name())) {
+      List<StoredRecord<String, String>> copied = copy.records(topic.name());
+      audit.checkHalted(
+          TopicReader.read(world, world.site(), topic.name()), topic.problem(), copied);
     }
   }
 

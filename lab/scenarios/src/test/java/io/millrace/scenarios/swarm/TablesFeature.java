@@ -1,6 +1,7 @@
 package io.millrace.scenarios.swarm;
 
 import io.millrace.client.Client;
+import io.millrace.metadata.config.TopicKeys;
 import io.millrace.metadata.record.TableRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DescribeTablesResponse.DescribedTable;
@@ -78,9 +79,9 @@ final class TablesFeature implements Feature {
     List<DescribedTable> tables = awaitCaughtUp();
     for (DescribedTable described : tables) {
       TopicAudit contents =
-          described.state().equals("active")
-              ? TopicReader.read(world, world.site(), described.topic())
-              : null;
+          described.state().equals("detached")
+              ? null
+              : TopicReader.read(world, world.site(), described.topic());
       // Reading has waited for open transactions.
       var _ = contents == null ? tables : awaitCaughtUp();
       TableRecord table = world.image().tables().byId().get(described.tableId());
@@ -95,8 +96,10 @@ final class TablesFeature implements Feature {
             () ->
                 "table %s counts %d rows, but has %d"
                     .formatted(table.topic(), table.rows(), stored.rows().size()));
-        if (contents != null) {
+        if (contents != null && described.state().equals("active")) {
           audit.checkComplete(contents);
+        } else if (contents != null) {
+          audit.checkCommitted(contents);
         }
         world.count("table audit");
       }
@@ -110,12 +113,24 @@ final class TablesFeature implements Feature {
           "the tables have caught up",
           () -> {
             answers.set(0, world.ask("table status", TablesFeature::describe));
-            return answers.getFirst().stream().allMatch(this::isSettled);
+            return answers.getFirst().stream().allMatch(this::isSettled)
+                && world.topics("").stream()
+                    .allMatch(topic -> followsSetting(topic, answers.getFirst()));
           });
     } catch (AssertionError e) {
       throw new AssertionError(e.getMessage() + ": " + answers.getFirst(), e);
     }
     return answers.getFirst();
+  }
+
+  /// The state of a table is the product's own word, so the topic's setting has to confirm it.
+  private boolean followsSetting(String name, List<DescribedTable> tables) {
+    Uuid id = world.image().topic(name).orElseThrow().id();
+    boolean isActive =
+        tables.stream()
+            .anyMatch(each -> each.topicId().equals(id) && each.state().equals("active"));
+    return world.site().configs(world.image(), name).stream()
+        .anyMatch(config -> config.get(TopicKeys.TABLE_ENABLE) == isActive);
   }
 
   private boolean isSettled(DescribedTable table) {
