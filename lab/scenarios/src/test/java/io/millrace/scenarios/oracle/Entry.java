@@ -54,8 +54,8 @@ public final class Entry {
   /// Why it may be absent from now on, whatever the settings become.
   @Nullable Excuse excuse;
 
-  /// Whether compaction may have removed it. The other rules remove only the beginning of a log.
-  boolean mayBeCompacted;
+  /// Whether it may be gone while earlier records are there, as after compaction.
+  boolean mayLeaveHole;
 
   /// Why a restore has lacked it. Unlike a rule of the topic, that may leave earlier values of its
   /// key.

@@ -89,7 +89,7 @@ public final class TopicAudit {
     for (Entry entry : topic.entries) {
       if (entry.topic == topic && (entry.dueNanos != Entry.NEVER || present.contains(entry))) {
         entry.excuse = removal(entry).orElse(null);
-        entry.mayBeCompacted = mayBeCompacted(entry);
+        entry.mayLeaveHole = mayLeaveHole(entry);
       }
     }
   }
@@ -155,19 +155,10 @@ public final class TopicAudit {
     Checks.require(
         loss.isPresent()
             || entry.offset < firstOffsets.getOrDefault(entry.partition, Long.MAX_VALUE)
-            || mayBeCompacted(entry)
-            || mayHaveExpiredBeforeUpload(entry),
+            || mayLeaveHole(entry),
         () ->
-            "%s is missing behind records that are there, where only compaction removes any"
+            "%s is missing behind records that are there, and its excuse removes only the first ones"
                 .formatted(entry));
-  }
-
-  /// Retention deletes a segment that is not uploaded yet, while the store may keep earlier ones.
-  private boolean mayHaveExpiredBeforeUpload(Entry entry) {
-    return topic.partition(entry.partition).wasTiered
-        && ownRemoval(entry, 0)
-            .filter(each -> each == Excuse.RETENTION_TIME || each == Excuse.RETENTION_SIZE)
-            .isPresent();
   }
 
   /// Checks a record that a table or a mirror has. The topic must have committed it.
@@ -217,16 +208,17 @@ public final class TopicAudit {
   }
 
   /// Whether a record may be gone while earlier ones of its partition are there.
-  private boolean mayBeCompacted(Entry entry) {
-    return entry.mayBeCompacted
+  private boolean mayLeaveHole(Entry entry) {
+    return entry.mayLeaveHole
         || isExpiredTombstone(entry)
+        || topic.mayExpireBeforeUpload(entry, contents.latestMs)
         || (topic.mayCompact()
             && (hasPresentSuccessor(entry)
                 || topic
                     .successors(entry)
                     .anyMatch(
                         each ->
-                            each.mayBeCompacted
+                            each.mayLeaveHole
                                 || isExpiredTombstone(each)
                                 || topic.loss(each).isPresent())));
   }

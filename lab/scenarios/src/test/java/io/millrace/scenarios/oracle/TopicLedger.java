@@ -75,7 +75,7 @@ public final class TopicLedger {
     boolean wasTieredBySetting;
 
     /// Whether it has been read from the store, by its setting or after a restore.
-    boolean wasTiered;
+    private boolean wasTiered;
 
     /// The first offset from `from` on that no record is known to have.
     private long firstFreeOffset(long from) {
@@ -174,7 +174,17 @@ public final class TopicLedger {
       return Optional.of(Excuse.TRIM);
     } else if (offset < partition.untieredTo) {
       return Optional.of(Excuse.END_OF_TIERING);
-    } else if (latestMs - entry.timestampMs > retentionMs) {
+    }
+    return retention(entry, latestMs);
+  }
+
+  /// Retention deletes a segment that is not uploaded yet, while the store may keep earlier ones.
+  boolean mayExpireBeforeUpload(Entry entry, long latestMs) {
+    return partition(entry.partition).wasTiered && retention(entry, latestMs).isPresent();
+  }
+
+  private Optional<Excuse> retention(Entry entry, long latestMs) {
+    if (latestMs - entry.timestampMs > retentionMs) {
       return Optional.of(Excuse.RETENTION_TIME);
     } else if (retentionBytes < Long.MAX_VALUE
         && later(entry).mapToLong(each -> each.bytes).sum() + EXTRA_MARKERS * MARKER_BYTES
