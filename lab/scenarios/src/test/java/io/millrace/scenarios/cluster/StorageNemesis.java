@@ -2,6 +2,7 @@ package io.millrace.scenarios.cluster;
 
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.Topic;
 import io.millrace.simulator.DiskBackup;
 import io.millrace.simulator.DiskFaults;
 import io.millrace.simulator.SimulatedDisk;
@@ -94,12 +95,7 @@ final class StorageNemesis {
     if (recorded.stream().anyMatch(each -> each.stamp() <= old.offset())) {
       return;
     }
-    // After an undelete, or errors of other disks, one replica may be the only complete one. Its
-    // loss
-    // needs an operator.
-    if (cluster.image().topics().all().stream()
-        .flatMap(topic -> topic.partitions().values().stream())
-        .anyMatch(each -> each.replicas().size() > 1 && !each.isCompleteWithout(node.id()))) {
+    if (cluster.image().topics().all().stream().anyMatch(topic -> dependsOn(topic, node))) {
       return;
     }
     note.accept(ClusterNemesis.Fault.DISK_GOES_BACK, node);
@@ -112,6 +108,15 @@ final class StorageNemesis {
     disk.restore(old.directory(), old.files());
     backup = random.nextBoolean() ? old : null;
     restart.accept(node);
+  }
+
+  /// After an undelete, or errors of other disks, one of several replicas may be the only complete
+  /// one. Its loss needs an operator.
+  private boolean dependsOn(Topic topic, SimulatedCluster.Node node) {
+    boolean wasDeleted = !cluster.image().topics().trash().deletionsOf(topic.id()).isEmpty();
+    return topic.partitions().values().stream()
+        .filter(each -> wasDeleted || each.replicas().size() > 1)
+        .anyMatch(each -> !each.isCompleteWithout(node.id()));
   }
 
   private void loseMetadata() {

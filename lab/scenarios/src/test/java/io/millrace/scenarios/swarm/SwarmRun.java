@@ -267,6 +267,8 @@ public final class SwarmRun {
   private void restart() {
     List<Runnable> checks =
         world.features().reversed().stream().map(Feature::beforeRestart).toList();
+    // The operator may just have restarted a node, which would then ignore the orderly stop.
+    world.await("the cluster is whole", world.site().cluster()::isWhole);
     List<SimulatedCluster.Node> nodes = world.site().cluster().nodes();
     boolean isOrderly = dice.percent(60);
     world.note(isOrderly ? "restart in order" : "restart after a power loss");
