@@ -68,7 +68,7 @@ final class SimulatedFile implements Disk.File {
       part.limit(part.position() + disk.faults().written(part.remaining()));
     }
     try {
-      inode.bytes().write(part, position);
+      writePages(part, position);
       if (fails) {
         throw disk.fault(Operation.WRITE, name);
       }
@@ -77,6 +77,15 @@ final class SimulatedFile implements Disk.File {
       }
     } finally {
       source.position(part.position());
+    }
+  }
+
+  private void writePages(ByteBuffer source, long position) throws IOException {
+    try {
+      inode.bytes().write(source, position);
+    } catch (IOException e) {
+      // The real disk names the file, too.
+      throw e.getClass() == IOException.class ? DiskFaults.error(name) : e;
     }
   }
 
