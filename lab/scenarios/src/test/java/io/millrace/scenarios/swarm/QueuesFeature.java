@@ -128,9 +128,7 @@ final class QueuesFeature implements Feature {
             client
                 .admin()
                 .topics()
-                .create(
-                    new NewTopic(
-                        LETTERS, 1, world.site().shape().replicas(), new TreeMap<>(settings)));
+                .create(new NewTopic(LETTERS, 1, world.site().shape().replicas(), settings));
           }
         });
   }

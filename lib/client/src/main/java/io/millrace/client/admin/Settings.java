@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Reads and changes the settings of topics, brokers and groups.
@@ -125,16 +126,17 @@ public final class Settings {
                         .resourceType(kind.id())
                         .resourceName(name)
                         .configs(
-                            changes.entrySet().stream()
-                                .map(
-                                    change ->
-                                        AlterableConfig.builder()
-                                            .name(change.getKey())
-                                            .configOperation(
-                                                change.getValue().isPresent() ? SET : DELETE)
-                                            .value(change.getValue().orElse(null))
-                                            .build())
-                                .toList())
+                            new TreeMap<>(changes)
+                                .entrySet().stream()
+                                    .map(
+                                        change ->
+                                            AlterableConfig.builder()
+                                                .name(change.getKey())
+                                                .configOperation(
+                                                    change.getValue().isPresent() ? SET : DELETE)
+                                                .value(change.getValue().orElse(null))
+                                                .build())
+                                    .toList())
                         .build()))
             .build();
     String what = "changing the settings of " + named(kind, name);

@@ -78,14 +78,15 @@ public final class Topics {
             .numPartitions(topic.partitions())
             .replicationFactor((short) topic.replicas())
             .configs(
-                topic.settings().entrySet().stream()
-                    .map(
-                        setting ->
-                            CreatableTopicConfig.builder()
-                                .name(setting.getKey())
-                                .value(setting.getValue())
-                                .build())
-                    .toList())
+                new TreeMap<>(topic.settings())
+                    .entrySet().stream()
+                        .map(
+                            setting ->
+                                CreatableTopicConfig.builder()
+                                    .name(setting.getKey())
+                                    .value(setting.getValue())
+                                    .build())
+                        .toList())
             .build();
     CreateTopicsRequest request =
         CreateTopicsRequest.builder().topics(List.of(wanted)).timeoutMs(timeoutMs()).build();
