@@ -40,6 +40,9 @@ final class Alarms {
 
   private volatile @Nullable Thread watcher;
 
+  /// Used by the watcher only.
+  private long nextReport;
+
   /// @param due the time on the scale of [#now]
   /// @param number distinguishes waits with the same deadline
   private record Alarm(long due, long number, Lock lock, Condition condition)
@@ -119,10 +122,24 @@ final class Alarms {
       } catch (RuntimeException | Error e) {
         // All long waits depend on this thread, so it must outlive a full heap or stack.
         nextRound.set(now + SHORTEST_PAUSE_NANOS);
+        report(e, now);
       }
       while (nextRound.get() > now()) {
         var unused = Thread.interrupted(); // or it would not park
         LockSupport.parkNanos(nextRound.get() - now());
+      }
+    }
+  }
+
+  private void report(Throwable failure, long now) {
+    if (now >= nextReport) {
+      nextReport = now + IDLE_NANOS;
+      try {
+        System.getLogger(Alarms.class.getName())
+            .log(System.Logger.Level.WARNING, "Cannot check the timeouts; retrying", failure);
+      } catch (RuntimeException | Error e) {
+        // Logging needs the heap too. The next failure tries again.
+        nextReport = now;
       }
     }
   }
