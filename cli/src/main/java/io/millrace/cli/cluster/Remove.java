@@ -69,8 +69,7 @@ final class Remove extends AdminCommand {
     }
     if (isVoter) {
       retries.run(() -> client.removeVoter(node));
-      // The voters may have changed during the question or the drain.
-      out.println(RemoveVoter.outcome(node, retries.get(() -> RemoveVoter.voters(client))));
+      out.println(RemoveVoter.outcome(client, node, RemoveVoter.voters(quorum)));
       out.flush();
     }
     if (broker.isPresent()) {

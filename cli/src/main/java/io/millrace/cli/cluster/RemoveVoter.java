@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.protocol.message.DescribeQuorumResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -27,19 +28,26 @@ final class RemoveVoter extends AdminCommand {
     if (!client.removeVoter(node) && voters(client).contains(node)) {
       throw new IOException("node %d is still a voter: run this command again".formatted(node));
     }
+    out.println(outcome(client, node, voters));
+  }
+
+  private static List<Integer> voters(ClusterOperations client) throws IOException {
+    return voters(Remove.quorum(client));
+  }
+
+  static List<Integer> voters(DescribeQuorumResponse.PartitionData quorum) {
+    return quorum.currentVoters().stream().map(each -> each.replicaId()).toList();
+  }
+
+  /// @param earlier the voters before the removal, which may have changed since
+  static String outcome(ClusterOperations client, int node, List<Integer> earlier) {
+    List<Integer> voters;
     try {
       voters = voters(client);
     } catch (IOException _) {
-      // The removal has succeeded. The earlier list is wrong only after a concurrent change.
+      // The removal has succeeded, so the command must not fail.
+      voters = earlier;
     }
-    out.println(outcome(node, voters));
-  }
-
-  static List<Integer> voters(ClusterOperations client) throws IOException {
-    return Remove.quorum(client).currentVoters().stream().map(each -> each.replicaId()).toList();
-  }
-
-  static String outcome(int node, List<Integer> voters) {
     long votersLeft = voters.stream().filter(each -> each != node).count();
     return "node %d does not vote any more; voters left: %d%s"
         .formatted(
