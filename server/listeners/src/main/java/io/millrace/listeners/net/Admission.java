@@ -3,8 +3,10 @@ package io.millrace.listeners.net;
 import io.millrace.host.Net;
 import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -21,6 +23,15 @@ final class Admission {
 
   /// The part of these that the inter-broker listener may take. The rest stays for the quorum.
   private static final int FOR_BROKERS = 40;
+
+  /// The part of those that addresses may take from which no node has connected. Clients that retry
+  /// would otherwise occupy all of them with handshakes.
+  private static final int FOR_UNKNOWN = 28;
+
+  private static final int MAX_NODE_ADDRESSES = 1_000;
+
+  /// The addresses from which nodes have connected, the latest last.
+  private final SequencedSet<String> nodeAddresses = new LinkedHashSet<>();
 
   private final Map<String, Integer> countByAddress = new HashMap<>();
   private final Map<String, Integer> countByListener = new HashMap<>();
@@ -111,11 +122,7 @@ final class Admission {
   /// Admits and counts a connection, or returns the reason for rejecting it. During a [#shortage],
   /// the caller has to make sure that the connection is a node's.
   Optional<String> enter(String listener, String address) {
-    int allowance =
-        capacity.interBroker().filter(listener::equals).isPresent()
-            ? FOR_BROKERS
-            : limits.exempt().contains(listener) ? FOR_NODES : 0;
-    Optional<String> shortage = shortage(listener, allowance);
+    Optional<String> shortage = shortage(listener, allowance(listener, address));
     if (shortage.isPresent()) {
       return shortage;
     }
@@ -138,6 +145,21 @@ final class Admission {
     countByListener.put(listener, ofListener + 1);
     countByAddress.put(address, ofAddress + 1);
     return Optional.empty();
+  }
+
+  private int allowance(String listener, String address) {
+    if (capacity.interBroker().filter(listener::equals).isPresent()) {
+      return nodeAddresses.contains(address) ? FOR_BROKERS : FOR_UNKNOWN;
+    }
+    return limits.exempt().contains(listener) ? FOR_NODES : 0;
+  }
+
+  /// Notes that a connection from this address is a node's.
+  void noteNode(String address) {
+    nodeAddresses.addLast(address);
+    if (nodeAddresses.size() > MAX_NODE_ADDRESSES) {
+      nodeAddresses.removeFirst();
+    }
   }
 
   /// The number of connections of each listener that has some.

@@ -198,6 +198,10 @@ public final class ClientConnection {
     }
   }
 
+  boolean isOfNode() {
+    return isOfNode;
+  }
+
   /// Closes the connection for this reason, unless its first request has the client id of a node.
   /// That grants no permission, only one of the few reserved places.
   void admitOnlyNode(String reason) {

@@ -377,6 +377,9 @@ public final class SocketServer {
     long maxIdle = TimeUnit.NANOSECONDS.convert(limits.maxIdle());
     long stall = TimeUnit.NANOSECONDS.convert(limits.stall());
     for (ClientConnection connection : connections.keySet()) {
+      if (connection.isOfNode()) {
+        admission.noteNode(connection.remote().host());
+      }
       Optional<String> reason = connection.overdue(now, maxIdle, stall);
       if (reason.isPresent()) {
         LOG.info("Closed the connection from {}: {}", connection.remote(), reason.get());

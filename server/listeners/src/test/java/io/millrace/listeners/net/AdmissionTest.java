@@ -102,12 +102,26 @@ final class AdmissionTest {
     admission.setCapacity(
         new ConnectionCapacity(1, Long.MAX_VALUE, ANY, Set.of(), Optional.of("A")));
     assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
+    admission.noteNode("10.0.0.1");
     for (int i = 0; i < 40; i++) {
       assertThat(admission.shortage("A")).isPresent();
       assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
     }
     assertThat(admission.enter("A", "10.0.0.1")).isPresent();
     assertThat(admission.enter("CONTROLLER", "10.0.0.2")).isEmpty();
+  }
+
+  @Test
+  void clientsThatRetryLeaveRoomForKnownNodes() {
+    Admission admission = admission(limits(ANY, ANY, ""));
+    admission.setCapacity(
+        new ConnectionCapacity(1, Long.MAX_VALUE, ANY, Set.of(), Optional.of("A")));
+    admission.noteNode("10.0.0.2");
+    for (int i = 0; i < 100; i++) {
+      var _ = admission.enter("A", "10.0.0.1");
+    }
+    assertThat(admission.enter("A", "10.0.0.3")).isPresent();
+    assertThat(admission.enter("A", "10.0.0.2")).isEmpty();
   }
 
   @Test
