@@ -50,6 +50,9 @@ final class ServerProcess {
   /// unfinished recovery.
   private static final Duration STARTING_LIMIT = Duration.ofSeconds(10);
 
+  /// The time that a stop gets to move leaders away although a disk hangs.
+  private static final Duration HUNG_STOP_LIMIT = Duration.ofSeconds(30);
+
   private final AtomicReference<State> state = new AtomicReference<>(State.STARTING);
   private final CountDownLatch startEnded = new CountDownLatch(1);
   private final Host host;
@@ -192,12 +195,28 @@ final class ServerProcess {
     }
     if (before == State.SERVING) {
       LOG.info("Stopping");
+      limitStop();
     } else {
       LOG.info("Stopping before the start is done");
       host.tasks().startDedicated("stop limit", this::endLater);
       start.cancel();
     }
     Runtime.getRuntime().halt(stopBroker());
+  }
+
+  private void limitStop() {
+    try {
+      host.tasks().startDedicated("stop limit", this::endIfDiskHangs);
+    } catch (OutOfMemoryError e) {
+      LOG.warn("No thread is left to watch the disks during the stop: {}", e.getMessage());
+    }
+  }
+
+  private void endIfDiskHangs() throws InterruptedException {
+    LOG.error(
+        "The stop cannot finish, because the disk of log directory {} hangs. The process ends, and the next start recovers",
+        broker.awaitHungDirectory(HUNG_STOP_LIMIT));
+    Runtime.getRuntime().halt(Millrace.BUG);
   }
 
   private void endLater() throws InterruptedException {

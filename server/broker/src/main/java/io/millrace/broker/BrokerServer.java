@@ -46,6 +46,8 @@ import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.DescriptorRetryDisk;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,6 +174,14 @@ public final class BrokerServer {
     while (!closings.isEmpty()) {
       closings.pop().close();
     }
+  }
+
+  /// Waits until a disk hangs, even during [#stop], and returns its log directory. Called after the
+  /// start, by at most one task.
+  ///
+  /// @param least the minimum wait
+  public Path awaitHungDirectory(Duration least) throws InterruptedException {
+    return Objects.requireNonNull(disksPart).monitor().awaitHungDirectory(least);
   }
 
   private void startParts() throws IOException, InterruptedException {

@@ -117,6 +117,10 @@ final class DisksPart implements Part {
                 .collect(Collectors.joining("\n")));
   }
 
+  DiskMonitor monitor() {
+    return monitor;
+  }
+
   @Override
   public List<MetricSource> metrics() {
     return List.of(

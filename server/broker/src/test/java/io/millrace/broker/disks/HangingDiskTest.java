@@ -2,6 +2,7 @@ package io.millrace.broker.disks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.BrokerServer;
 import io.millrace.broker.fixture.Batches;
 import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.ClusterHistory;
@@ -66,6 +67,24 @@ final class HangingDiskTest {
     follower.host().disk().faults().heal();
     simulation.runFor(Duration.ofSeconds(2));
     assertThat(uncommitted(led)).isEmpty();
+  }
+
+  @Test
+  void aStopNoticesThatItWaitsForTheDisk() {
+    createPartitions();
+    Node node = cluster.node(2);
+    BrokerServer server = node.server().orElseThrow();
+    List<Path> hung = new ArrayList<>();
+    node.host().tasks().start("limit", () -> hung.add(server.awaitHungDirectory(Duration.ZERO)));
+    simulation.runFor(Duration.ofSeconds(40));
+    assertThat(hung).isEmpty();
+
+    node.host().disk().faults().hang(HANGING);
+    node.stop();
+    simulation.runUntil(() -> !hung.isEmpty(), LIMIT);
+
+    assertThat(hung).containsExactly(HANGING);
+    assertThat(node.host().isUp()).isTrue();
   }
 
   private void createPartitions() {

@@ -43,6 +43,7 @@ final class DirectoryWatch {
   private Tasks.@Nullable Task write;
 
   private int ticksSinceWrite = TICKS_BETWEEN_WRITES;
+  private volatile boolean isStuck;
   private int ticksShort;
   private long stampedChanges;
   private long reportedStamp;
@@ -68,13 +69,11 @@ final class DirectoryWatch {
   /// @param metadataOffset the new stamp if the directory has changed
   /// @param recorded the directory's stamp in the metadata; negative if unknown
   boolean tick(long metadataOffset, long recorded) {
-    disk.forces().tick();
-    disk.others().tick();
+    int oldest = age();
     ticksSinceWrite = Math.min(ticksSinceWrite + 1, timeoutTicks + TICKS_BETWEEN_WRITES);
     if (home.failure().hasHappened()) {
       return enter(DirectoryState.HEALTHY);
     }
-    int oldest = Math.max(disk.forces().oldestAge(), disk.others().oldestAge());
     boolean isWriting = write != null && !write.isDone();
     boolean hasNewState = enter(judge(isWriting, oldest));
     long changes = home.checkpoints().changes();
@@ -102,10 +101,24 @@ final class DirectoryWatch {
     return hasNewState || reportedStamp != before;
   }
 
+  /// Counts a tick for the pending calls. Returns the age of the oldest.
+  int age() {
+    disk.forces().tick();
+    disk.others().tick();
+    int oldest = Math.max(disk.forces().oldestAge(), disk.others().oldestAge());
+    isStuck = oldest >= PATIENCE * timeoutTicks;
+    return oldest;
+  }
+
+  /// Whether a call has been pending for so long that it alone proves a hanging disk.
+  boolean isStuck() {
+    return isStuck;
+  }
+
   private DirectoryState judge(boolean isWriting, int oldest) {
     boolean hangs =
         (isWriting && ticksSinceWrite >= timeoutTicks)
-            || oldest >= PATIENCE * timeoutTicks
+            || isStuck
             || (home.health().state().hangs() && oldest >= timeoutTicks);
     if (hangs) {
       return disk.others().oldestAge() >= timeoutTicks / 2

@@ -5,6 +5,8 @@ import io.millrace.host.Periodic;
 import io.millrace.protocol.Uuid;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -18,6 +20,7 @@ public final class DiskMonitor implements Closeable {
   private final ToLongFunction<Uuid> recordedStamps;
   private final Runnable onChange;
   private final Periodic task;
+  private volatile boolean isClosed;
   private int blockedTasks;
 
   /// @param metadataOffset the new stamp of a directory that has changed; negative to leave the
@@ -61,9 +64,29 @@ public final class DiskMonitor implements Closeable {
     }
   }
 
+  /// Waits until a call to a directory has been pending for so long that the disk counts as hung,
+  /// and returns that directory. Works after [#close] too, so that a stop can give up. At most one
+  /// task may call it.
+  ///
+  /// @param least the minimum wait
+  public Path awaitHungDirectory(Duration least) throws InterruptedException {
+    for (long ticks = 1; ; ticks++) {
+      host.clock().sleep(DirectoryWatch.TICK);
+      for (LogDirectory directory : directories) {
+        if (isClosed) {
+          var _ = directory.watch().age();
+        }
+        if (ticks >= least.dividedBy(DirectoryWatch.TICK) && directory.watch().isStuck()) {
+          return directory.path();
+        }
+      }
+    }
+  }
+
   @Override
   public void close() throws IOException {
     task.close();
+    isClosed = true;
     for (LogDirectory directory : directories) {
       directory.watch().close();
     }
