@@ -3,6 +3,7 @@ package io.millrace.replication;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.checkpoint.PurgedOffset;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.EpochEndOffset;
@@ -35,20 +36,36 @@ public record FetchedPartition(
   /// @param lost for a follower, see [LeaderGaps#lostOffset] and [LeaderGaps#lostBeforeStart];
   ///   otherwise -1
   /// @param purged for a follower that fetches below it, the log's [PurgedOffset]; otherwise -1
+  /// @param gaps for a lagging follower, the lost offsets among the records
   public record Offsets(
-      long highWatermark, long lastStable, long logStart, long lost, long purged) {
-    static final Offsets UNKNOWN = new Offsets(-1, -1, -1, -1, -1);
+      long highWatermark,
+      long lastStable,
+      long logStart,
+      long lost,
+      long purged,
+      List<OffsetRange> gaps) {
+    static final Offsets UNKNOWN = new Offsets(-1, -1, -1);
+
+    Offsets(long highWatermark, long lastStable, long logStart) {
+      this(highWatermark, lastStable, logStart, -1, -1, List.of());
+    }
 
     Offsets withLost(long offset) {
       return offset == lost
           ? this
-          : new Offsets(highWatermark, lastStable, logStart, offset, purged);
+          : new Offsets(highWatermark, lastStable, logStart, offset, purged, gaps);
     }
 
     Offsets withPurged(long offset) {
       return offset == purged
           ? this
-          : new Offsets(highWatermark, lastStable, logStart, lost, offset);
+          : new Offsets(highWatermark, lastStable, logStart, lost, offset, gaps);
+    }
+
+    Offsets withGaps(List<OffsetRange> ranges) {
+      return ranges.equals(gaps)
+          ? this
+          : new Offsets(highWatermark, lastStable, logStart, lost, purged, ranges);
     }
 
     /// Returns the current offsets of a partition, as this object if they are the same. The last
@@ -60,8 +77,8 @@ public record FetchedPartition(
       PartitionLog log = partition.log();
       long start = isForReplica ? log.logStartOffset() : log.firstOffset();
       return committed == highWatermark && stable == lastStable && start == logStart
-          ? withLost(-1).withPurged(-1)
-          : new Offsets(committed, stable, start, -1, -1);
+          ? withLost(-1).withPurged(-1).withGaps(List.of())
+          : new Offsets(committed, stable, start);
     }
   }
 
@@ -75,7 +92,7 @@ public record FetchedPartition(
     return new FetchedPartition(
         key,
         error,
-        new Offsets(-1, -1, logStartOffset, -1, -1),
+        new Offsets(-1, -1, logStartOffset),
         Optional.empty(),
         RecordData.EMPTY,
         false,

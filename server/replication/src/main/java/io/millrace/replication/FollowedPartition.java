@@ -9,6 +9,7 @@ import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.LogListener;
@@ -21,6 +22,8 @@ import io.millrace.storage.segment.EpochEndOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -74,9 +77,9 @@ public final class FollowedPartition implements HostedPartition {
   @GuardedBy("lock")
   private long keptBelow;
 
-  /// The offsets that were kept aside, until the log lists them as lost.
+  /// Offsets that the leader has lost, until this log lists them too.
   @GuardedBy("lock")
-  private @Nullable OffsetRange unlisted;
+  private final List<OffsetRange> unlisted = new ArrayList<>();
 
   /// Used by the receiving task only.
   private long lowestLag = Long.MAX_VALUE;
@@ -328,8 +331,14 @@ public final class FollowedPartition implements HostedPartition {
       if (openFrom.isPresent()) {
         return copyAgain(openFrom.getAsLong());
       }
+      long from = log.logEndOffset();
       append(answer.records(), answer.logStartOffset(), flushes);
       awaited = null;
+      if (!answer.lostRanges().isEmpty()) {
+        unlisted.addAll(
+            LeaderGaps.within(LostOffsets.parse(answer.lostRanges()), from, log.logEndOffset()));
+        noteLost();
+      }
     }
     if (!keepsOlderRecords && answer.logStartOffset() > log.logStartOffset()) {
       durableStart = Math.min(durableStart, log.logStartOffset());
@@ -360,16 +369,16 @@ public final class FollowedPartition implements HostedPartition {
           Math.min(start, log.logEndOffset()) - 1,
           leader,
           kept.get());
-      unlisted = new OffsetRange(from, start);
+      unlisted.add(new OffsetRange(from, start));
     }
   }
 
   /// Only a replica that lists a loss takes restored records, and tells its own followers.
   @GuardedBy("lock")
   private void noteLost() throws IOException {
-    if (unlisted != null) {
+    if (!unlisted.isEmpty()) {
       log.damage().noteLost(unlisted);
-      unlisted = null;
+      unlisted.clear();
     }
   }
 

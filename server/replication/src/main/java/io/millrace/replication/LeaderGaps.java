@@ -4,6 +4,7 @@ import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.producer.ActiveProducer;
@@ -11,6 +12,7 @@ import io.millrace.storage.segment.EndMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -32,15 +34,23 @@ final class LeaderGaps {
 
   /// The first lost offset of a leader's compacted log from `fetchOffset` on, or -1. In other logs,
   /// a follower takes every gap for a loss.
-  static long lostOffset(PartitionLog leader, long fetchOffset) throws IOException {
+  static long lostOffset(PartitionLog leader, List<OffsetRange> lost, long fetchOffset) {
     if (!leader.config().retention().isCompacting()) {
       return -1;
     }
-    return leader.damage().lostOffsets().stream()
+    return lost.stream()
         .filter(range -> range.to() > fetchOffset)
         .mapToLong(range -> Math.max(range.from(), fetchOffset))
         .min()
         .orElse(-1);
+  }
+
+  /// The parts of `lost` from offset `from` up to `to`.
+  static List<OffsetRange> within(List<OffsetRange> lost, long from, long to) {
+    return lost.stream()
+        .filter(range -> range.to() > from && range.from() < to)
+        .map(range -> new OffsetRange(Math.max(range.from(), from), Math.min(range.to(), to)))
+        .toList();
   }
 
   /// The first lost offset if a loss has raised the leader's log start offset, or -1. A follower

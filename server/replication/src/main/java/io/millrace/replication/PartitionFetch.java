@@ -3,6 +3,7 @@ package io.millrace.replication;
 import io.millrace.host.Deadline;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.log.ConsumerReads;
 import io.millrace.storage.log.MirrorReads;
@@ -414,8 +415,10 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     }
     boolean isBehind =
         session.reader().isReplica() && position.fetchOffset() < offsets.highWatermark();
+    List<OffsetRange> lost = isBehind ? current.log().damage().lostOffsets() : List.of();
     if (isBehind && offsets.lost() < 0) {
-      offsets = offsets.withLost(LeaderGaps.lostOffset(current.log(), position.fetchOffset()));
+      offsets =
+          offsets.withLost(LeaderGaps.lostOffset(current.log(), lost, position.fetchOffset()));
     }
     if (isBehind) {
       // Only the first call can fail, and it must not leave records open.
@@ -439,6 +442,10 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       // Read after the records, because it rises before compaction removes anything.
       long purged = current.log().reshaping().purged().get();
       offsets = offsets.withPurged(position.fetchOffset() < purged ? purged : -1);
+    }
+    if (!lost.isEmpty() && content.records instanceof LogSlice slice) {
+      offsets =
+          offsets.withGaps(LeaderGaps.within(lost, position.fetchOffset(), slice.endOffset()));
     }
     return new FetchedPartition(
         key,

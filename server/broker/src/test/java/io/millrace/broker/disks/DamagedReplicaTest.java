@@ -15,8 +15,8 @@ import io.millrace.replication.HostedPartition;
 import io.millrace.simulator.DiskFaults.Operation;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.flush.Journal;
-import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.recovery.RecoveryCase;
 import io.millrace.storage.repair.LossReport;
 import io.millrace.workloads.ProductProducer;
@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -159,14 +160,22 @@ class DamagedReplicaTest {
     assertAllHaveEverything();
     assertThat(hosted(damaged).log().damage().cases()).anyMatch(RecoveryCase::isDamage);
     for (int id : partition().replicas()) {
-      PartitionLog log = hosted(cluster.node(id)).log();
-      simulation.run(
-          cluster.node(id).host(),
-          "look",
-          () ->
-              assertThat(LossReport.of(log).map(LossReport::missing).orElse(List.of())).isEmpty());
-      assertThat(log.logEndOffset()).as("no offset is skipped").isLessThan(end + 1_000);
+      assertThat(missing(cluster.node(id))).isEmpty();
+      assertThat(hosted(cluster.node(id)).log().logEndOffset())
+          .as("no offset is skipped")
+          .isLessThan(end + 1_000);
     }
+  }
+
+  private List<OffsetRange> missing(Node node) {
+    List<OffsetRange> missing = new ArrayList<>();
+    simulation.run(
+        node.host(),
+        "look",
+        () ->
+            LossReport.of(hosted(node).log())
+                .ifPresent(report -> missing.addAll(report.missing())));
+    return missing;
   }
 
   private static void zeroJournal(Disk disk) throws IOException {
@@ -256,6 +265,10 @@ class DamagedReplicaTest {
     simulation.runUntil(() -> partition().isr().size() == 3 && cluster.isWhole(), LIMIT);
     long endAfterLoss = hosted(only).log().logEndOffset();
     assertThat(endAfterLoss).isGreaterThanOrEqualTo(end);
+    if (segment == 1) {
+      assertThat(missing(only)).isNotEmpty();
+      replicas.forEach(id -> assertThat(missing(cluster.node(id))).isEqualTo(missing(only)));
+    }
     only.kill();
     simulation.runUntil(() -> partition().leader() != only.id() && partition().hasLeader(), LIMIT);
     only.restart();

@@ -30,7 +30,8 @@ public final class LostOffsets {
     return SmallFile.readText(disk, directory.resolve(FILE)).map(LostOffsets::parse);
   }
 
-  private static List<OffsetRange> parse(String text) {
+  /// The inverse of [#format]. Skips invalid lines.
+  public static List<OffsetRange> parse(String text) {
     List<OffsetRange> ranges = new ArrayList<>();
     for (String line : text.lines().toList()) {
       String[] numbers = line.split(" ", -1);
@@ -116,8 +117,13 @@ public final class LostOffsets {
 
   private static void write(Disk disk, Path directory, List<OffsetRange> ranges)
       throws IOException {
+    SmallFile.replace(disk, directory.resolve(FILE), format(ranges));
+  }
+
+  /// One line per range, with its first offset and the one after its last.
+  public static String format(List<OffsetRange> ranges) {
     StringBuilder text = new StringBuilder();
     ranges.forEach(range -> text.append(range.from()).append(' ').append(range.to()).append('\n'));
-    SmallFile.replace(disk, directory.resolve(FILE), text.toString());
+    return text.toString();
   }
 }

@@ -95,7 +95,7 @@ public final class LogDamage {
   long afterLostSkipTo(long offset, TopicPartition partition) throws IOException {
     if (isEndGuessed) {
       OffsetRange lost = new OffsetRange(offset, offset + LogRecovery.MAX_SINCE_CHECKPOINT);
-      noteLost(lost);
+      noteLost(List.of(lost));
       isEndGuessed = false;
       LOG.warn(
           "this replica of {} lacks the offsets [{}] too, if it had skipped to them",
@@ -108,9 +108,9 @@ public final class LogDamage {
         .reduce(offset, Math::max);
   }
 
-  /// Notes, durably, offsets that a follower gives up because its leader has lost them.
-  public void noteLost(OffsetRange offsets) throws IOException {
-    LostOffsets.add(disk, path, List.of(offsets));
+  /// Notes, durably, offsets that a follower lacks because its leader has lost them.
+  public void noteLost(List<OffsetRange> offsets) throws IOException {
+    LostOffsets.add(disk, path, offsets);
   }
 
   /// See [LostOffsets#beforeStart].

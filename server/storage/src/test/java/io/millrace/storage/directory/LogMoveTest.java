@@ -276,7 +276,7 @@ final class LogMoveTest {
   void aMoveKeepsWhatIsKnownOfLossesAndTombstones() throws IOException {
     PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
     append(log, batch(5, 100, 1));
-    log.damage().noteLost(new OffsetRange(1, 2));
+    log.damage().noteLost(List.of(new OffsetRange(1, 2)));
     log.reshaping().purged().raise(3);
     String damaged = LogNames.file(0, LogNames.LOG + LogNames.QUARANTINED);
     Files.writeString(log.path().resolve(damaged), "the only copy");

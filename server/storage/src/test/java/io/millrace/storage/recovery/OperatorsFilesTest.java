@@ -16,6 +16,7 @@ import io.millrace.storage.repair.LossReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -258,7 +259,7 @@ final class OperatorsFilesTest {
   void aFollowerThatStillHasTheRestoredFirstSegmentServesItAgain() throws IOException {
     try (LogDirectory directory = Fixture.open(data)) {
       PartitionLog log = append(directory, 9);
-      log.damage().noteLost(new OffsetRange(0, 3));
+      log.damage().noteLost(List.of(new OffsetRange(0, 3)));
       log.followLogStartOffset(3);
     }
     Path file = Fixture.logFile(data, 0);

@@ -22,6 +22,7 @@ import io.millrace.replication.FetchSessions;
 import io.millrace.replication.FetchedPartition;
 import io.millrace.replication.IsolationLevel;
 import io.millrace.replication.PartitionKey;
+import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.EpochEndOffset;
 import java.time.Duration;
@@ -327,6 +328,9 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             .purgedOffset(fetched.offsets().purged())
             .preferredReadReplica(fetched.preferredReadReplica())
             .records(fetched.records());
+    if (!fetched.offsets().gaps().isEmpty()) {
+      data.lostRanges(LostOffsets.format(fetched.offsets().gaps()));
+    }
     if (!fetched.aborted().isEmpty()) {
       data.abortedTransactions(aborted(fetched.aborted()));
     }
