@@ -1,5 +1,6 @@
 package io.millrace.scenarios.oracle;
 
+import java.util.function.Predicate;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.Uuid;
 import java.util.HashMap;
@@ -184,7 +185,7 @@ public final class TopicAudit {
 
   /// The documented rule that may have removed a record.
   Optional<Excuse> removal(Entry entry) {
-    return ownRemoval(entry, 0).or(() -> replacement(entry));
+    return ownRemoval(entry, 0).or(() -> replacement(entry, each -> ownRemoval(each, entry.offset + 1).isPresent()));
   }
 
   /// @param minOffset the lowest offset that the record may have, if its offset is unknown
@@ -212,18 +213,11 @@ public final class TopicAudit {
     return entry.mayLeaveHole
         || isExpiredTombstone(entry)
         || topic.mayExpireBeforeUpload(entry, contents.latestMs)
-        || (topic.mayCompact()
-            && (hasPresentSuccessor(entry)
-                || topic
-                    .successors(entry)
-                    .anyMatch(
-                        each ->
-                            each.mayLeaveHole
-                                || isExpiredTombstone(each)
-                                || topic.loss(each).isPresent())));
+        || replacement(entry, each -> each.mayLeaveHole || isExpiredTombstone(each)).isPresent();
   }
 
-  private Optional<Excuse> replacement(Entry entry) {
+  /// @param mayBeRemoved whether a rule may have removed a later record of the same key
+  private Optional<Excuse> replacement(Entry entry, Predicate<Entry> mayBeRemoved) {
     if (!topic.mayCompact()) {
       return Optional.empty();
     }
@@ -234,7 +228,7 @@ public final class TopicAudit {
             .successors(entry)
             .anyMatch(
                 each ->
-                    ownRemoval(each, entry.offset + 1).isPresent() || topic.loss(each).isPresent())
+                    mayBeRemoved.test(each) || topic.loss(each).isPresent())
         ? Optional.of(Excuse.REMOVED_SUCCESSOR)
         : Optional.empty();
   }
