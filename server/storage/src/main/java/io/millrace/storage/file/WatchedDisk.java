@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// The disk of a log directory, with a count of pending calls. Fsyncs are counted separately: no
 /// log lock is held during one, so a hanging fsync blocks less than a hanging read or write.
@@ -47,6 +48,11 @@ public final class WatchedDisk extends ForwardingDisk {
         });
   }
 
+  /// A local file system responds from memory, so these calls take no lane. A remote one may hang.
+  private <T> T query(Lane.Work<T, IOException> work) throws IOException {
+    return call(others, Lane.INLINE, work);
+  }
+
   private static void run(PendingCalls pending, Lane lane, Helpers.Job job) throws IOException {
     call(
         pending,
@@ -73,6 +79,46 @@ public final class WatchedDisk extends ForwardingDisk {
   @Override
   public File openReadOnly(Path path) throws IOException {
     return call(others, callLane, () -> new WatchedFile(super.openReadOnly(path)));
+  }
+
+  @Override
+  public File openUncached(Path path) throws IOException {
+    return call(others, callLane, () -> new WatchedFile(super.openUncached(path)));
+  }
+
+  @Override
+  public boolean exists(Path path) throws IOException {
+    return query(() -> super.exists(path));
+  }
+
+  @Override
+  public boolean isDirectory(Path path) throws IOException {
+    return query(() -> super.isDirectory(path));
+  }
+
+  @Override
+  public long size(Path path) throws IOException {
+    return query(() -> super.size(path));
+  }
+
+  @Override
+  public List<String> list(Path directory) throws IOException {
+    return query(() -> super.list(directory));
+  }
+
+  @Override
+  public Space space(Path path) throws IOException {
+    return query(() -> super.space(path));
+  }
+
+  @Override
+  public Optional<Lock> tryLock(Path path) throws IOException {
+    return query(() -> super.tryLock(path));
+  }
+
+  @Override
+  public boolean link(Path existing, Path second) throws IOException {
+    return call(others, callLane, () -> super.link(existing, second));
   }
 
   @Override
@@ -132,7 +178,7 @@ public final class WatchedDisk extends ForwardingDisk {
 
     @Override
     public long size() throws IOException {
-      return file.size();
+      return query(file::size);
     }
 
     /// Not counted, because the borrower may wait for a slow client.
@@ -143,7 +189,7 @@ public final class WatchedDisk extends ForwardingDisk {
 
     @Override
     public void close() throws IOException {
-      file.close();
+      run(others, Lane.INLINE, file::close);
     }
 
     @Override
