@@ -135,7 +135,7 @@ final class Compaction {
       if (segment.nextOffset(segment.end()) <= from) {
         continue;
       }
-      try (SegmentBatches batches = new SegmentBatches(segment)) {
+      try (SegmentBatches batches = new SegmentBatches(segment, log.view().epochs())) {
         while (batches.next()) {
           BatchCursor batch = batches.batch();
           pace.passed(batch.sizeInBytes());
@@ -226,7 +226,7 @@ final class Compaction {
     try {
       for (Segment segment : group) {
         boolean isLast = segment == group.getLast();
-        try (SegmentBatches batches = new SegmentBatches(segment)) {
+        try (SegmentBatches batches = new SegmentBatches(segment, log.view().epochs())) {
           while (batches.next()) {
             BatchCursor batch = batches.batch();
             pace.passed(batch.sizeInBytes());

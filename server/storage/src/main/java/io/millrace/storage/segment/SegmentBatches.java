@@ -8,14 +8,16 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Reads the batches of a sealed segment whole, one after the other, and checks their checksums.
-/// Used by one task, which closes it.
+/// Reads the batches of a sealed segment whole, one after the other. A [SegmentScanner] verifies
+/// them first, because no checksum covers their lengths, offsets and epochs. Used by one task,
+/// which closes it.
 public final class SegmentBatches implements Closeable {
   private static final int WINDOW_BYTES = 1 << 20;
 
   private final Segment segment;
   private final Disk.File file;
   private final int size;
+  private final SegmentScanner scanner;
   private final BatchCursor batch = new BatchCursor();
   private ByteBuffer window;
 
@@ -24,11 +26,23 @@ public final class SegmentBatches implements Closeable {
 
   private int nextPosition;
 
+  /// Where the verified batches end, and the lowest offset that the next one may have.
+  private int verifiedPosition;
+
+  private long verifiedOffset;
+
   public SegmentBatches(Segment segment) throws IOException {
+    this(segment, LeaderEpochs.NONE);
+  }
+
+  /// @param epochs those of the segment's log
+  public SegmentBatches(Segment segment, LeaderEpochs epochs) throws IOException {
     this.segment = segment;
     this.size = segment.sizeInBytes();
     this.window = ByteBuffer.allocate(Math.clamp(size, BatchHeader.SIZE, WINDOW_BYTES)).limit(0);
+    this.verifiedOffset = segment.baseOffset();
     this.file = segment.file().acquire();
+    this.scanner = new SegmentScanner(file, size).within(epochs, segment.nextOffset(segment.end()));
   }
 
   /// Moves to the next batch. Returns false after the last one.
@@ -38,11 +52,14 @@ public final class SegmentBatches implements Closeable {
     if (nextPosition == size) {
       return false;
     }
+    if (nextPosition == verifiedPosition) {
+      verifyAhead();
+    }
     batch.wrap(window);
     BatchStatus status = batch.moveTo(nextPosition - windowPosition);
     while (status == BatchStatus.INCOMPLETE || status == BatchStatus.END) {
       int wanted = status == BatchStatus.END ? BatchHeader.SIZE : batch.requiredBytes();
-      if (wanted > size - nextPosition) {
+      if (wanted > verifiedPosition - nextPosition) {
         throw damaged();
       }
       fill(wanted);
@@ -53,6 +70,20 @@ public final class SegmentBatches implements Closeable {
     }
     nextPosition += batch.sizeInBytes();
     return true;
+  }
+
+  private void verifyAhead() throws IOException {
+    verifiedPosition =
+        scanner.scan(
+            nextPosition,
+            size,
+            verifiedOffset,
+            true,
+            (_, _, position, _) -> position - nextPosition < WINDOW_BYTES);
+    verifiedOffset = scanner.expectedOffset();
+    if (verifiedPosition == nextPosition) {
+      throw damaged();
+    }
   }
 
   /// Fills the window from the next position on, with at least `wanted` bytes.
