@@ -6,6 +6,7 @@ import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.log.SegmentSwap;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.segment.SegmentState;
+import io.millrace.storage.segment.TransactionIndex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,7 +80,15 @@ public record SwapMark(long end, SegmentState replacement, boolean isKept) {
     }
     SwapMark mark = parse(text.get(), directory);
     mark.finish(disk, directory);
-    return state == null ? null : mark.applyTo(state);
+    if (state == null) {
+      return null;
+    }
+    SegmentState segment = mark.replacement;
+    int checksum =
+        TransactionIndex.readChecksum(
+            disk, directory, segment.baseOffset(), segment.indexEntries().transactions());
+    return new SwapMark(mark.end, segment.withTransactionChecksum(checksum), mark.isKept)
+        .applyTo(state);
   }
 
   private static SwapMark parse(String text, Path directory) throws IOException {

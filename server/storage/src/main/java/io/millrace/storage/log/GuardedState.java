@@ -123,8 +123,8 @@ public final class GuardedState {
     }
   }
 
-  /// Rebuilds either the transaction indexes or the other indexes, from the segment that holds
-  /// `offset` on.
+  /// Rebuilds either the transaction indexes or the other indexes of the segment that holds
+  /// `offset`.
   void rebuildIndexes(long offset, boolean ofTransactions) throws IOException {
     lock.lock();
     try {

@@ -13,11 +13,9 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
-/// Rebuilds indexes of a log in use from its batches, after an index was found corrupt. Called
+/// Rebuilds the indexes of one segment from its batches, after an index was found corrupt. Called
 /// under the lock of the log. Readers see either the old index of a segment or the complete new
 /// one.
 final class IndexRebuild {
@@ -31,45 +29,42 @@ final class IndexRebuild {
     this.segments = segments;
   }
 
-  /// Rebuilds the offset and time indexes, from the segment that holds `offset` on.
-  void offsetsFrom(long offset, int indexIntervalBytes) throws IOException {
-    for (int i = segments.indexOf(offset); i < segments.count(); i++) {
-      Segment segment = segments.get(i);
-      boolean isSealed = i < segments.count() - 1;
-      int stop;
-      try {
-        stop = segment.rebuildIndexes(disk, directory, indexIntervalBytes, isSealed);
-      } catch (NoSuchFileException e) {
-        stop = 0; // deleted externally; another replica may have it
-      }
-      if (stop < segment.sizeInBytes()) {
-        throw new DamagedBatchException(segment, stop);
-      }
+  /// Rebuilds the offset and time indexes of the segment that holds `offset`.
+  void offsetsOf(long offset, int indexIntervalBytes) throws IOException {
+    int index = segments.indexOf(offset);
+    Segment segment = segments.get(index);
+    int stop;
+    try {
+      stop =
+          segment.rebuildIndexes(disk, directory, indexIntervalBytes, index < segments.count() - 1);
+    } catch (NoSuchFileException e) {
+      stop = 0; // deleted externally; another replica may have it
+    }
+    if (stop < segment.sizeInBytes()) {
+      throw new DamagedBatchException(segment, stop);
     }
   }
 
-  /// Rebuilds the transaction indexes, from the segment that holds `offset` on.
-  void transactionsFrom(long offset, long nowMs) throws IOException {
-    int first = segments.indexOf(offset);
-    Map<Long, List<EndedTransaction>> aborted = new LinkedHashMap<>();
-    ProducerStates producers = new ProducerStates(Integer.MAX_VALUE);
-    ProducerReplay replay =
-        new ProducerReplay(disk, directory, segments.toList(), nowMs, producers)
-            .load(LogFiles.listed(disk, directory), segments.get(first).baseOffset());
-    replay.run(
-        (segment, transaction) ->
-            aborted
-                .computeIfAbsent(segment.baseOffset(), base -> new ArrayList<>())
-                .add(transaction));
-    for (int i = first; i < segments.count(); i++) {
-      Segment segment = segments.get(i);
-      segment.transactionIndex().file().delete();
-      TransactionIndex rebuilt = new TransactionIndex(disk, directory, segment.baseOffset(), 0);
-      for (EndedTransaction transaction : aborted.getOrDefault(segment.baseOffset(), List.of())) {
-        rebuilt.append(transaction);
-      }
-      rebuilt.file().writePending();
-      segment.replaceTransactionIndex(rebuilt);
+  /// Rebuilds the transaction index of the segment that holds `offset`.
+  void transactionsOf(long offset, long nowMs) throws IOException {
+    Segment segment = segments.get(segments.indexOf(offset));
+    List<EndedTransaction> aborted = new ArrayList<>();
+    new ProducerReplay(
+            disk, directory, segments.toList(), nowMs, new ProducerStates(Integer.MAX_VALUE))
+        .load(LogFiles.listed(disk, directory), segment.baseOffset())
+        .runUpTo(
+            segment.nextOffset(segment.end()),
+            (holder, transaction) -> {
+              if (holder == segment) {
+                aborted.add(transaction);
+              }
+            });
+    segment.transactionIndex().file().delete();
+    TransactionIndex rebuilt = new TransactionIndex(disk, directory, segment.baseOffset(), 0);
+    for (EndedTransaction transaction : aborted) {
+      rebuilt.append(transaction);
     }
+    rebuilt.file().writePending();
+    segment.replaceTransactionIndex(rebuilt);
   }
 }

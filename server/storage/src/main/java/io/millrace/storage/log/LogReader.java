@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// small read or two. Tail reads need no such search: the end of a segment and the flushed point
 /// are known, and the last few results are cached.
 public final class LogReader {
+  private static final int UNVERIFIED_BATCH_BYTES = 1 << 20;
+
   private static final int HEADER_CHUNK = 2 << 10;
   private static final int REMEMBERED = 4;
 
@@ -229,7 +231,7 @@ public final class LogReader {
     ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
     file.read(header, entry.position());
     if (header.hasRemaining() || BatchHeader.lastOffset(header, 0) != entry.lastOffset()) {
-      throw new CorruptIndexException("the index points to a wrong batch of " + segment);
+      throw new CorruptIndexException(segment, "the index points to a wrong batch of " + segment);
     }
     return BatchHeader.baseOffset(header, 0);
   }
@@ -271,7 +273,7 @@ public final class LogReader {
     OffsetIndex.Entry entry = index.floorOffset(offset);
     if (!entry.isNone() && (entry.position() < 0 || entry.position() >= size)) {
       throw new CorruptIndexException(
-          "the index points to position " + entry.position() + ", outside of " + segment);
+          segment, "the index points to position " + entry.position() + ", outside of " + segment);
     }
     Disk.File file = segment.file().acquire();
     try {
@@ -298,11 +300,12 @@ public final class LogReader {
       int at = position - chunkPosition;
       if (at + BatchHeader.SIZE > chunk.limit()
           || !BatchHeader.isPlausible(chunk, at, segment.baseOffset())) {
-        throw new CorruptIndexException("no batch at position " + position + " of " + segment);
+        throw new CorruptIndexException(
+            segment, "no batch at position " + position + " of " + segment);
       }
       long lastOffset = BatchHeader.lastOffset(chunk, at);
       if (position == entry.position() && !entry.isNone() && lastOffset != entry.lastOffset()) {
-        throw new CorruptIndexException("the index points to a wrong batch of " + segment);
+        throw new CorruptIndexException(segment, "the index points to a wrong batch of " + segment);
       }
       if (lastOffset >= offset) {
         if (BatchHeader.baseOffset(chunk, at) > offset) {
@@ -351,7 +354,13 @@ public final class LogReader {
           || BatchHeader.sizeInBytes(header, 0) > segment.sizeInBytes() - position) {
         throw new IOException("no batch at position " + position + " of " + segment);
       }
-      ByteBuffer batch = ByteBuffer.allocate((int) BatchHeader.sizeInBytes(header, 0));
+      int size = (int) BatchHeader.sizeInBytes(header, 0);
+      // A damaged length may exceed the heap.
+      if (size > UNVERIFIED_BATCH_BYTES
+          && !new SegmentScanner(file, segment.sizeInBytes()).isIntact(position, size)) {
+        throw new DamagedBatchException(segment, position);
+      }
+      ByteBuffer batch = ByteBuffer.allocate(size);
       file.read(batch, position);
       return batch.flip();
     } finally {

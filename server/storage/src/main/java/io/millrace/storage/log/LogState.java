@@ -382,14 +382,14 @@ public final class LogState implements LogView {
     startAt(start);
   }
 
-  /// Rebuilds either the transaction indexes or the other indexes, from the segment that holds
-  /// `offset` on.
+  /// Rebuilds either the transaction indexes or the other indexes of the segment that holds
+  /// `offset`.
   void rebuildIndexes(long offset, boolean ofTransactions) throws IOException {
     IndexRebuild rebuild = new IndexRebuild(host.disk(), path, segments);
     if (ofTransactions) {
-      rebuild.transactionsFrom(offset, host.clock().wallMs());
+      rebuild.transactionsOf(offset, host.clock().wallMs());
     } else {
-      rebuild.offsetsFrom(offset, config.segments().indexIntervalBytes());
+      rebuild.offsetsOf(offset, config.segments().indexIntervalBytes());
     }
   }
 

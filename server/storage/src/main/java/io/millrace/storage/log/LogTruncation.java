@@ -134,8 +134,8 @@ final class LogTruncation {
       // If these segments reappeared after a crash, the gap before them would look like data loss.
       disk.forceDirectory(path);
     }
-    transactions.truncateTo(offset);
-    Segment cut = cut(last, position, transactions.file().count());
+    int checksum = transactions.truncateTo(offset);
+    Segment cut = cut(last, position, transactions.file().count(), checksum);
     state.endWith(cut, removeSnapshotsAbove(cut.nextOffset(cut.end())));
     last.file().retire();
   }
@@ -201,10 +201,12 @@ final class LogTruncation {
   }
 
   /// The first `size` bytes of a segment, with new indexes.
-  private Segment cut(Segment segment, int size, int abortedTransactions) throws IOException {
+  private Segment cut(Segment segment, int size, int abortedTransactions, int checksum)
+      throws IOException {
     segment.truncateFile(size);
     SegmentState empty =
-        SegmentState.unread(segment.baseOffset(), segment.state().createdMs(), abortedTransactions);
+        SegmentState.unread(segment.baseOffset(), segment.state().createdMs(), abortedTransactions)
+            .withTransactionChecksum(checksum);
     Segment cut = Segment.existing(disk, path, empty, segment.baseOffset());
     cut.offsetIndex().file().delete();
     cut.timeIndex().file().delete();

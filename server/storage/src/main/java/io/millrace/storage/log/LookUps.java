@@ -1,20 +1,25 @@
 package io.millrace.storage.log;
 
+import io.millrace.host.Disk;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.storage.file.LogNames;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.CorruptIndexException;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.LogSlice;
 import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentScanner;
 import io.millrace.storage.segment.TimestampAndOffset;
 import io.millrace.storage.segment.TransactionIndex;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +30,10 @@ final class LookUps {
 
   private static final List<AbortedTransaction> NONE_ABORTED = List.of();
 
-  /// Rebuilds either the transaction indexes or the other indexes, from the segment that holds
-  /// `offset` on. Throws an exception if the log is closed.
+  /// Rebuilds either the transaction indexes or the other indexes of the segment that holds
+  /// `offset`. Throws an exception if the log is closed.
   interface Rebuild {
-    void from(long offset, boolean ofTransactions) throws IOException;
+    void of(long offset, boolean ofTransactions) throws IOException;
   }
 
   private final Path path;
@@ -159,26 +164,49 @@ final class LookUps {
   /// Runs a lookup. Retries if a file is gone because segments were deleted or replaced meanwhile.
   /// If an index is corrupt or missing, rebuilds the indexes first.
   private <T> T run(long offset, boolean ofTransactions, LookUp<T> lookUp) throws IOException {
-    boolean isRebuilt = false;
+    Set<Long> rebuilt = Set.of();
     while (true) {
       LogSegments segments = log.segments();
+      long base;
       try {
         return lookUp.run();
       } catch (CorruptIndexException e) {
-        if (isRebuilt) {
+        base = e.segmentOffset();
+        if (rebuilt.contains(base)) {
           throw e;
         }
-        LOG.warn("{}: {}; rebuilding the indexes from there on", path, e.getMessage());
+        LOG.warn("{}: {}; rebuilding the indexes of that segment", path, e.getMessage());
       } catch (NoSuchFileException e) {
         if (log.segments() != segments) {
           continue;
         }
-        if (isRebuilt) {
+        base =
+            LogNames.offsetIn(String.valueOf(Path.of(String.valueOf(e.getFile())).getFileName()));
+        if (rebuilt.contains(base)) {
           throw e;
         }
       }
-      rebuild.from(offset, ofTransactions);
-      isRebuilt = true;
+      long place = base < 0 ? offset : base;
+      preload(segments.get(segments.indexOf(place)));
+      rebuild.of(place, ofTransactions);
+      rebuilt = new HashSet<>(rebuilt);
+      rebuilt.add(base);
+    }
+  }
+
+  /// Brings the headers of a segment into the page cache, because appends wait for the rebuild.
+  private static void preload(Segment segment) {
+    try {
+      Disk.File file = segment.file().acquire();
+      try {
+        int size = segment.sizeInBytes();
+        new SegmentScanner(file, size)
+            .scan(0, size, segment.baseOffset(), false, (_, _, _, _) -> true);
+      } finally {
+        segment.file().release();
+      }
+    } catch (IOException e) {
+      LOG.debug("Cannot read {}; the rebuild reports that", segment, e);
     }
   }
 }

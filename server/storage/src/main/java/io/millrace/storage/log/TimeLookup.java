@@ -95,7 +95,8 @@ public final class TimeLookup {
       segment.file().release();
     }
     if (header.hasRemaining() || BatchHeader.maxTimestamp(header, 0) != entry.timestamp()) {
-      throw new CorruptIndexException("the time index points to a wrong batch of " + segment);
+      throw new CorruptIndexException(
+          segment, "the time index points to a wrong batch of " + segment);
     }
   }
 
@@ -124,7 +125,7 @@ public final class TimeLookup {
                 return !isFound[0];
               });
       if (stop < size && !isFound[0]) {
-        throw new CorruptIndexException("no batch at position " + stop + " of " + segment);
+        throw new CorruptIndexException(segment, "no batch at position " + stop + " of " + segment);
       }
       // A damaged header may have had a later timestamp.
       int valid = scanner.scan(position, end[0], segment.baseOffset(), true, (_, _, _, _) -> true);

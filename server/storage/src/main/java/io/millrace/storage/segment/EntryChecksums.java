@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Each entry has one in memory, and checkpoints keep their sum. Those of the entries that the file
 /// had when it was opened are computed at its first use, and compared with that sum.
 final class EntryChecksums {
-  /// The sum of entries that an earlier version, a truncation or an interrupted swap has left.
+  /// The sum of entries that an earlier version has left.
   static final int UNKNOWN = 0;
 
   private static final char[] NONE = {};
@@ -36,6 +36,19 @@ final class EntryChecksums {
     return openedCount > 0 && openedSum == UNKNOWN ? UNKNOWN : openedSum + appendedSum;
   }
 
+  /// The sum of the first `count` entries.
+  int sumOfFirst(int count) throws IOException {
+    int sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += at(i);
+    }
+    return sum;
+  }
+
+  private char at(int index) throws IOException {
+    return index < openedCount ? opened()[index] : appended[index - openedCount];
+  }
+
   /// Adds the entry that is about to be published.
   void add(ByteBuffer entry) {
     int index = file.count() - openedCount;
@@ -47,9 +60,8 @@ final class EntryChecksums {
 
   /// Throws [CorruptIndexException] unless an entry is as it was written.
   void verify(int index, ByteBuffer entry) throws IOException {
-    char expected = index < openedCount ? opened()[index] : appended[index - openedCount];
-    if (checksumOf(entry) != expected) {
-      throw new CorruptIndexException(file.path() + " has a damaged entry " + index);
+    if (checksumOf(entry) != at(index)) {
+      throw new CorruptIndexException(file.path(), "has a damaged entry " + index);
     }
   }
 
@@ -65,7 +77,7 @@ final class EntryChecksums {
         sum += all[i];
       }
       if (openedSum != UNKNOWN && sum != openedSum) {
-        throw new CorruptIndexException(file.path() + " has a wrong checksum");
+        throw new CorruptIndexException(file.path(), "has a wrong checksum");
       }
       openedSum = sum;
       opened = all;

@@ -314,10 +314,10 @@ public final class IndexFile {
     int wanted = target.remaining();
     PartlyReadableFile patchy = PartlyReadableFile.of(disk, file, path());
     if (patchy.read(target, position) != wanted) {
-      throw new CorruptIndexException(path() + " ends before byte " + (position + wanted));
+      throw new CorruptIndexException(path(), "ends before byte " + (position + wanted));
     }
     if (patchy.failedReads() > 0) {
-      throw new CorruptIndexException(path() + " has an unreadable sector");
+      throw new CorruptIndexException(path(), "has an unreadable sector");
     }
   }
 }

@@ -31,4 +31,16 @@ public record SegmentState(
     return new SegmentState(
         baseOffset, 0, -1, -1, -1, createdMs, new IndexEntries(0, 0, abortedTransactions));
   }
+
+  public SegmentState withTransactionChecksum(int checksum) {
+    return new SegmentState(
+        baseOffset,
+        sizeInBytes,
+        maxTimestamp,
+        offsetOfMaxTimestamp,
+        firstTimestamp,
+        createdMs,
+        new IndexEntries(
+            indexEntries.offsets, indexEntries.times, indexEntries.transactions, checksum));
+  }
 }

@@ -84,7 +84,7 @@ public final class TransactionIndex {
     for (int i = floor + 1; i < count; i++) {
       AbortedTransaction aborted = entryAt(i);
       if (aborted.lastOffset() <= last) {
-        throw new CorruptIndexException(file.path() + " does not ascend at entry " + i);
+        throw new CorruptIndexException(file.path(), "does not ascend at entry " + i);
       }
       last = aborted.lastOffset();
       if (aborted.firstOffset() < upperBound) {
@@ -111,7 +111,7 @@ public final class TransactionIndex {
             entry.getLong(LAST_OFFSET),
             entry.getLong(LAST_STABLE_OFFSET));
     if (entry.getShort(0) != VERSION || aborted.firstOffset() >= aborted.lastOffset()) {
-      throw new CorruptIndexException(file.path() + " has a wrong entry " + index);
+      throw new CorruptIndexException(file.path(), "has a wrong entry " + index);
     }
     return aborted;
   }
@@ -131,7 +131,7 @@ public final class TransactionIndex {
     for (int i = 0; i < file.count(); i++) {
       long next = entryAt(i).lastOffset();
       if (next <= last || next >= endOffset) {
-        throw new CorruptIndexException(file.path() + " does not ascend at entry " + i);
+        throw new CorruptIndexException(file.path(), "does not ascend at entry " + i);
       }
       last = next;
     }
@@ -139,14 +139,27 @@ public final class TransactionIndex {
 
   /// Removes the transactions whose markers are at or above `offset`, durably. Otherwise a crash
   /// could silently bring them back in place of later ones. Nothing is appended to this object
-  /// afterwards.
-  public void truncateTo(long offset) throws IOException {
+  /// afterwards. Returns the checksum of the remaining entries.
+  public int truncateTo(long offset) throws IOException {
     int count = file.count();
     while (count > 0 && entryAt(count - 1).lastOffset() >= offset) {
       count--;
     }
+    int checksum = checksums.sumOfFirst(count);
     file.truncate(count);
     file.writePending();
     file.force();
+    return checksum;
+  }
+
+  /// Reads the checksum from a file that has just been written. It stays unknown if the file cannot
+  /// be read; the first use then rebuilds the index.
+  public static int readChecksum(Disk disk, Path directory, long baseOffset, int entries) {
+    try {
+      return new TransactionIndex(disk, directory, baseOffset, entries)
+          .checksums.sumOfFirst(entries);
+    } catch (IOException e) {
+      return EntryChecksums.UNKNOWN;
+    }
   }
 }

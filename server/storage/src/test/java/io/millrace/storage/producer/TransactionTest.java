@@ -412,6 +412,23 @@ final class TransactionTest {
   }
 
   @Test
+  void anIndexKeepsItsChecksumThroughATruncation() throws IOException {
+    appendInTransaction(log, 1, 0, 0, 2);
+    end(log, 1, 0, false);
+    appendInTransaction(log, 1, 0, 2, 2);
+    end(log, 1, 0, false);
+    log.truncateTo(5);
+    directory.close();
+    Path index = Fixture.file(path, 2, ".txnindex"); // The first marker is new enough to roll.
+    byte[] bytes = Files.readAllBytes(index);
+    bytes[9] ^= 2; // the producer id
+    Files.write(index, bytes);
+    open();
+    assertThat(log.abortedTransactions(0, 5).orThrow())
+        .containsExactly(new AbortedTransaction(1, 0, 2, 3));
+  }
+
+  @Test
   void truncationReopensATransaction() throws IOException {
     appendInTransaction(log, 1, 0, 0, 2);
     end(log, 1, 0, false);

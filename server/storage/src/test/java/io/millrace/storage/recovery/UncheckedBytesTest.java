@@ -15,6 +15,9 @@ import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.DamagedBatchException;
+import io.millrace.storage.segment.OffsetIndex;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentBatches;
 import io.millrace.storage.segment.TimeIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,8 +25,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,6 +100,31 @@ final class UncheckedBytesTest {
     }
   }
 
+  /// Compaction would drop a batch with a lower offset as superseded, and the evidence with it.
+  @Test
+  void compactionGetsNoBatchWithAWrongOffsetOrLength() throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      for (int damaged : new int[] {0, 5, BATCHES - 1}) {
+        for (int bit = 0; bit < 96; bit++) {
+          flip(Fixture.logFile(data, 0), damaged * BATCH_BYTES + bit / 8, bit % 8);
+          List<Long> offsets = new ArrayList<>();
+          try (SegmentBatches batches = new SegmentBatches(log.view().segments().first())) {
+            assertThatThrownBy(
+                    () -> {
+                      while (batches.next()) {
+                        offsets.add(batches.batch().baseOffset());
+                      }
+                    })
+                .isInstanceOf(DamagedBatchException.class);
+          }
+          assertThat(offsets).isEqualTo(LongStream.range(0, damaged).boxed().toList());
+          flip(Fixture.logFile(data, 0), damaged * BATCH_BYTES + bit / 8, bit % 8);
+        }
+      }
+    }
+  }
+
   @Test
   void aHeaderOfZerosIsDamageAlsoIfTheBatchIsAboveTheFetchSize() throws IOException {
     try (FileChannel file = FileChannel.open(Fixture.logFile(data, 0), StandardOpenOption.WRITE)) {
@@ -124,6 +154,20 @@ final class UncheckedBytesTest {
           }
         }
       }
+    }
+  }
+
+  /// Appends wait for a rebuild, so it must not read the whole log.
+  @Test
+  void onlyTheWrongIndexIsRebuilt() throws IOException {
+    flip(Fixture.file(data, 0, LogNames.OFFSET_INDEX), 7, 0);
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      List<OffsetIndex> before =
+          log.view().segments().toList().stream().map(Segment::offsetIndex).toList();
+      assertThat(readUntilDamage(log, 1)).isEqualTo(BATCHES);
+      assertThat(log.view().segments().first().offsetIndex()).isNotSameAs(before.getFirst());
+      assertThat(log.view().segments().active().offsetIndex()).isSameAs(before.getLast());
     }
   }
 
