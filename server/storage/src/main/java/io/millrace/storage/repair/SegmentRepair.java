@@ -57,6 +57,9 @@ final class SegmentRepair {
   /// The missing offsets at which another replica has no records either.
   private final List<OffsetRange> absent = new ArrayList<>();
 
+  /// Those of them that it has not deleted by retention, and those of its empty batches.
+  private final List<OffsetRange> emptyThere = new ArrayList<>();
+
   /// Whether the copied records were compacted to another state than the rest of this log.
   private boolean isMixed;
 
@@ -164,6 +167,10 @@ final class SegmentRepair {
         }
         repaired = finish(target);
       }
+      if (differs && !log.mayBeCompacted()) {
+        // Only a loss leaves such a gap: the other replica has had the same damage.
+        lost.addAll(LostOffsets.merged(emptyThere));
+      }
       isDone = run(swap, damaged, repaired);
       return isDone;
     } finally {
@@ -203,6 +210,7 @@ final class SegmentRepair {
       throws IOException, InterruptedException {
     copied.clear();
     absent.clear();
+    emptyThere.clear();
     lost.clear();
     target.drop();
     readAborted(damaged);
@@ -354,14 +362,20 @@ final class SegmentRepair {
         throw new IOException("another replica has different records at offset " + next);
       }
       var _ = skip(target, new OffsetRange(next, batch.baseOffset()), absent, markers);
+      emptyThere.add(
+          new OffsetRange(
+              next, batch.recordCount() == 0 ? batch.nextOffset() : batch.baseOffset()));
       write(target, batch);
       copied.add(new OffsetRange(batch.baseOffset(), batch.nextOffset()));
       next = batch.nextOffset();
     }
+    if (batch.status() != BatchStatus.COMPLETE) {
+      return next;
+    }
     // The replica's batches continue after the missing offsets, so it has no more of them.
-    return batch.status() == BatchStatus.COMPLETE
-        ? skip(target, new OffsetRange(next, missing.to()), absent, markers)
-        : next;
+    OffsetRange rest = new OffsetRange(next, missing.to());
+    emptyThere.add(rest);
+    return skip(target, rest, absent, markers);
   }
 
   /// The transaction index is a separate file, and may be intact.

@@ -195,6 +195,21 @@ final class SegmentRepairTest {
                             temporary.resolve("data"), 3, LogNames.LOG + LogNames.QUARANTINED)))));
   }
 
+  @Test
+  void whatAnotherReplicaHasLostIsListedHereToo() throws Exception {
+    damage(host.disk(), temporary.resolve("data"), 3, Damage.BYTE_CHANGED);
+    otherDirectory.close();
+    damage(host.disk(), temporary.resolve("other"), 3, Damage.BYTE_CHANGED);
+    otherDirectory = Fixture.open(temporary.resolve("other"));
+    other = Fixture.openLog(otherDirectory, CONFIG);
+    assertThat(new SegmentRepair(other, OtherReplicas.NONE).run(4)).isTrue();
+
+    assertThat(new SegmentRepair(log, new Copies(other)).run(4)).isTrue();
+
+    assertHoldsForGood(4);
+    assertThat(LossReport.of(log).orElseThrow().missing()).containsExactly(new OffsetRange(4, 5));
+  }
+
   /// Readers advance by batches, so they would wait before the lost offset until the next append.
   @Test
   void aLostLastBatchLeavesAnEmptyOneUntilItIsRestored() throws Exception {
