@@ -11,6 +11,7 @@ import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.health.DirectoryHealth;
 import io.millrace.storage.log.DeferredFlushes;
 import io.millrace.storage.log.LogListener;
 import io.millrace.storage.log.PartitionLog;
@@ -22,7 +23,6 @@ import io.millrace.storage.segment.EpochEndOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -63,9 +63,6 @@ public final class FollowedPartition implements HostedPartition {
   /// log.
   private volatile long leaderHighWatermark = Long.MAX_VALUE;
 
-  /// The log start offset before the leader deleted records, until a checkpoint has the new one.
-  private volatile long durableStart = Long.MAX_VALUE;
-
   private volatile int uncleanEpoch;
   private volatile boolean closed;
   private volatile boolean wasInSync;
@@ -79,7 +76,7 @@ public final class FollowedPartition implements HostedPartition {
 
   /// Offsets that the leader has lost, until this log lists them too.
   @GuardedBy("lock")
-  private final List<OffsetRange> unlisted = new ArrayList<>();
+  private @Nullable OffsetRange unlisted;
 
   /// Used by the receiving task only.
   private long lowestLag = Long.MAX_VALUE;
@@ -234,13 +231,12 @@ public final class FollowedPartition implements HostedPartition {
   /// of another leader, which this leader must not count as replicated. Nor must it count records
   /// that a failed directory never flushed.
   Optional<Position> position() {
-    long start = log.logStartOffset();
     Position position =
         new Position(
             Math.min(log.storedOffset(), log.logEndOffset()),
             leaderEpoch,
             lastFetchedEpoch(),
-            Math.min(start, durableStart));
+            replica.durableStart());
     // Checked last, so that no lock is needed.
     return hasStopped() ? Optional.empty() : Optional.of(position);
   }
@@ -253,8 +249,21 @@ public final class FollowedPartition implements HostedPartition {
   }
 
   /// Handles the leader's response to a fetch from [#position]. Leaves the flush of its records to
-  /// `flushes`.
+  /// `flushes`. Ignores it while the disk hangs, because the calling task serves other disks too.
   Progress take(FetchResponse.PartitionData answer, DeferredFlushes flushes) {
+    if (log.hangs()) {
+      return closed ? Progress.HALTED : Progress.RETRY;
+    }
+    DirectoryHealth health = log.home().health();
+    health.beginSharedWork();
+    try {
+      return takeFromLeader(answer, flushes);
+    } finally {
+      health.endSharedWork();
+    }
+  }
+
+  private Progress takeFromLeader(FetchResponse.PartitionData answer, DeferredFlushes flushes) {
     boolean isRaised;
     Progress progress;
     lock.lock();
@@ -331,18 +340,18 @@ public final class FollowedPartition implements HostedPartition {
       if (openFrom.isPresent()) {
         return copyAgain(openFrom.getAsLong());
       }
-      long from = log.logEndOffset();
+      if (!answer.lostRanges().isEmpty()) {
+        // Before the records, because the leader names a gap only with those around it.
+        log.damage()
+            .noteLost(
+                LeaderGaps.within(
+                    LostOffsets.parse(answer.lostRanges()), log.logEndOffset(), Long.MAX_VALUE));
+      }
       append(answer.records(), answer.logStartOffset(), flushes);
       awaited = null;
-      if (!answer.lostRanges().isEmpty()) {
-        unlisted.addAll(
-            LeaderGaps.within(LostOffsets.parse(answer.lostRanges()), from, log.logEndOffset()));
-        noteLost();
-      }
     }
     if (!keepsOlderRecords && answer.logStartOffset() > log.logStartOffset()) {
-      durableStart = Math.min(durableStart, log.logStartOffset());
-      log.followLogStartOffset(Math.min(answer.logStartOffset(), log.logEndOffset()));
+      replica.followStart(Math.min(answer.logStartOffset(), log.logEndOffset()));
     }
     replica.raise(Math.min(answer.highWatermark(), log.logEndOffset()));
     return isAdmitted ? Progress.CONTINUE : Progress.RETRY;
@@ -354,13 +363,13 @@ public final class FollowedPartition implements HostedPartition {
   private void keepWhatLeaderLost(FetchResponse.PartitionData answer) throws IOException {
     long start = answer.logStartOffset();
     long from = Math.max(answer.lostOffset(), log.logStartOffset());
-    if (answer.lostOffset() < 0
-        || from >= Math.min(start, log.logEndOffset())
-        || keptBelow >= start) {
+    if (answer.lostOffset() < 0 || from >= start || keptBelow >= start) {
       return;
     }
-    Optional<Path> kept = log.reshaping().keepBelow(start);
+    Optional<Path> kept =
+        from < log.logEndOffset() ? log.reshaping().keepBelow(start) : Optional.empty();
     keptBelow = start;
+    unlisted = new OffsetRange(from, start);
     if (kept.isPresent()) {
       LOG.warn(
           "{} has offsets {} to {}, which its leader, broker {}, has lost. They are no longer served, and are kept in {}. To restore them, see docs/durability.md#damaged-data",
@@ -369,16 +378,15 @@ public final class FollowedPartition implements HostedPartition {
           Math.min(start, log.logEndOffset()) - 1,
           leader,
           kept.get());
-      unlisted.add(new OffsetRange(from, start));
     }
   }
 
   /// Only a replica that lists a loss takes restored records, and tells its own followers.
   @GuardedBy("lock")
   private void noteLost() throws IOException {
-    if (!unlisted.isEmpty()) {
-      log.damage().noteLost(unlisted);
-      unlisted.clear();
+    if (unlisted != null) {
+      log.damage().noteLost(List.of(unlisted));
+      unlisted = null;
     }
   }
 
@@ -512,16 +520,6 @@ public final class FollowedPartition implements HostedPartition {
     }
     log.append(
         buffer.bytes(), leaderEpoch, AppendOrigin.REPLICATION, VerificationGuard.NONE, flushes);
-  }
-
-  /// Whether the log start offset has to be checkpointed before it is reported to the leader. After
-  /// that report, the leader may promise that the deleted records cannot reappear.
-  boolean hasNewStart() {
-    return durableStart != Long.MAX_VALUE;
-  }
-
-  void noteCheckpointed() {
-    durableStart = Long.MAX_VALUE;
   }
 
   /// Truncates the log where it diverges: the records of the leader up to `epoch` end at

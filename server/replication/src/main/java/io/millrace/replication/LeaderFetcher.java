@@ -4,12 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Backoff;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
-import io.millrace.host.DiskFullException;
 import io.millrace.host.StopSignal;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
-import io.millrace.storage.checkpoint.Checkpoints;
 import io.millrace.storage.file.Durability;
 import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.log.DeferredFlushes;
@@ -17,9 +15,7 @@ import io.millrace.storage.log.LogHome;
 import io.millrace.storage.log.LogListener;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +46,7 @@ final class LeaderFetcher {
   private final FetcherOptions options;
   private final FollowerThrottles throttles;
   private final StopSignal stop;
+  private final StartCheckpoints checkpoints;
   private final DeferredFlushes flushes = new DeferredFlushes();
   private final Runnable wake = this::wake;
 
@@ -102,6 +99,14 @@ final class LeaderFetcher {
     this.throttles = throttles;
     this.session = new FollowerSession(options, throttles);
     this.stop = new StopSignal(clock);
+    this.checkpoints =
+        new StartCheckpoints(
+            stop,
+            options.maxBackoff(),
+            slot -> {
+              markDue(slot);
+              wake();
+            });
     this.mayFlushFrom = clock.deadlineIn(Duration.ZERO);
   }
 
@@ -130,6 +135,7 @@ final class LeaderFetcher {
     } finally {
       lock.unlock();
     }
+    checkpoints.request(slot); // An earlier role may have ended before its checkpoint.
     wake();
   }
 
@@ -268,7 +274,7 @@ final class LeaderFetcher {
       lock.unlock();
     }
     append(deliveries);
-    checkpointNewStartOffsets(deliveries);
+    deliveries.forEach(each -> checkpoints.request(each.slot()));
     // Responses that have arrived together share a flush and a report.
     if (!from.hasResponse()) {
       flush(isInOneDirectory && !from.hasInput() && clock.isPast(mayFlushFrom));
@@ -385,43 +391,6 @@ final class LeaderFetcher {
     } finally {
       lock.unlock();
     }
-  }
-
-  /// Makes new log start offsets from the leader durable, with one checkpoint per directory. They
-  /// are rare: they come from DeleteRecords requests and retention.
-  private void checkpointNewStartOffsets(List<FollowerSession.Delivery> deliveries)
-      throws InterruptedException {
-    Set<Checkpoints> written = Set.of();
-    for (FollowerSession.Delivery each : deliveries) {
-      FollowedPartition partition = each.slot().partition;
-      if (partition.hasNewStart()) {
-        flushes.handOver();
-        written = written.isEmpty() ? new HashSet<>() : written;
-        Checkpoints checkpoints = partition.log().checkpoints();
-        while (!written.contains(checkpoints) && !tryCheckpoint(checkpoints)) {
-          if (stop.await(options.maxBackoff())) {
-            return;
-          }
-        }
-        written.add(checkpoints);
-        partition.noteCheckpointed();
-        markDue(each.slot());
-      }
-    }
-  }
-
-  /// Returns false if the disk has no space for the checkpoint.
-  private boolean tryCheckpoint(Checkpoints checkpoints) {
-    try {
-      checkpoints.write();
-    } catch (DiskFullException e) {
-      LOG.debug("No space for a checkpoint of new log start offsets", e);
-      return false;
-    } catch (IOException e) {
-      // The directory has failed, and its partitions with it.
-      LOG.debug("No checkpoint of new log start offsets", e);
-    }
-    return true;
   }
 
   private void disconnect() {

@@ -9,7 +9,6 @@ import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.segment.EndMarker;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -55,7 +54,7 @@ final class LeaderGaps {
 
   /// The first lost offset if a loss has raised the leader's log start offset, or -1. A follower
   /// then keeps its copies. The store has the earlier records of a tiered log.
-  static long lostBeforeStart(PartitionLog leader) throws IOException {
+  static long lostBeforeStart(PartitionLog leader) {
     RemoteLog remote = leader.remote();
     return remote != null && remote.endOffset() >= leader.logStartOffset()
         ? -1

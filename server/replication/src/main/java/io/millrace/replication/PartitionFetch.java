@@ -415,7 +415,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     }
     boolean isBehind =
         session.reader().isReplica() && position.fetchOffset() < offsets.highWatermark();
-    List<OffsetRange> lost = isBehind ? current.log().damage().lostOffsets() : List.of();
+    List<OffsetRange> lost = isBehind ? current.log().damage().lostOffsetsForFollower() : List.of();
     if (isBehind && offsets.lost() < 0) {
       offsets =
           offsets.withLost(LeaderGaps.lostOffset(current.log(), lost, position.fetchOffset()));

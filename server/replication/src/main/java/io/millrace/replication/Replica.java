@@ -4,6 +4,7 @@ import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The replica of a partition that this broker hosts: its log and its high watermark.
@@ -23,6 +24,12 @@ public final class Replica {
   private volatile @Nullable Origin origin;
   private volatile boolean isMirrored;
   private volatile long mirrorCut = -1;
+
+  /// Held while a follower raises the log start offset, and while that is noted as durable.
+  private final ReentrantLock starting = new ReentrantLock();
+
+  /// The log start offset before the leader deleted records, until a checkpoint has the new one.
+  private volatile long checkpointedStart = Long.MAX_VALUE;
 
   /// The roles in which the [ReplicationThrottle] of this broker applies to the partition (KIP-73).
   public record Throttled(boolean asLeader, boolean asFollower) {
@@ -130,6 +137,39 @@ public final class Replica {
     }
     log.restartAt(offset, producers);
     highWatermark = offset;
+  }
+
+  /// Raises the log start offset of a follower. It needs a checkpoint afterwards.
+  void followStart(long offset) throws IOException {
+    starting.lock();
+    try {
+      checkpointedStart = durableStart();
+      log.followLogStartOffset(offset);
+    } finally {
+      starting.unlock();
+    }
+  }
+
+  /// The log start offset that a follower may report. After that report, the leader may promise
+  /// that the deleted records cannot reappear.
+  long durableStart() {
+    // In this order, so that a new start is never seen without its mark.
+    long start = log.logStartOffset();
+    return Math.min(start, checkpointedStart);
+  }
+
+  boolean needsCheckpoint() {
+    return checkpointedStart != Long.MAX_VALUE;
+  }
+
+  /// @param start the log start offset before the checkpoint began
+  void noteCheckpointed(long start) {
+    starting.lock();
+    try {
+      checkpointedStart = start >= log.logStartOffset() ? Long.MAX_VALUE : start;
+    } finally {
+      starting.unlock();
+    }
   }
 
   /// The leader's log that an empty replica has begun to copy.

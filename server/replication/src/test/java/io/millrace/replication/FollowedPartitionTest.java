@@ -240,7 +240,7 @@ final class FollowedPartitionTest {
           assertThat(take(followed, answer(10).logStartOffset(7).records(records(5, 4, 5)).build()))
               .isEqualTo(FollowedPartition.Progress.CONTINUE);
           assertThat(followed.position()).contains(new FollowedPartition.Position(10, 4, 4, 5));
-          followed.noteCheckpointed();
+          followed.replica().noteCheckpointed(7);
           assertThat(followed.position()).contains(new FollowedPartition.Position(10, 4, 4, 7));
           assertThat(followed.highWatermark()).isEqualTo(10);
         });

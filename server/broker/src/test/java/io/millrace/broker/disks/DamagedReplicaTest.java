@@ -246,7 +246,7 @@ class DamagedReplicaTest {
 
   /// Records that no replica has any more become a single offset gap on all replicas.
   @ParameterizedTest
-  @ValueSource(ints = {1, -1})
+  @ValueSource(ints = {0, 1, -1})
   void othersCopyAcrossWhatIsLost(int segment) throws IOException {
     List<Integer> replicas = partition().replicas();
     Node only = leader();
@@ -265,7 +265,7 @@ class DamagedReplicaTest {
     simulation.runUntil(() -> partition().isr().size() == 3 && cluster.isWhole(), LIMIT);
     long endAfterLoss = hosted(only).log().logEndOffset();
     assertThat(endAfterLoss).isGreaterThanOrEqualTo(end);
-    if (segment == 1) {
+    if (segment >= 0) {
       assertThat(missing(only)).isNotEmpty();
       replicas.forEach(id -> assertThat(missing(cluster.node(id))).isEqualTo(missing(only)));
     }

@@ -46,10 +46,14 @@ public final class LostOffsets {
 
   /// Where the loss begins that has raised the log start offset; -1 if a deletion has raised it.
   public static long beforeStart(Disk disk, Path directory, long startOffset) throws IOException {
-    if (startOffset == 0) {
-      return -1;
-    }
-    return read(disk, directory).orElse(List.of()).stream()
+    return startOffset == 0
+        ? -1
+        : beforeStart(read(disk, directory).orElse(List.of()), startOffset);
+  }
+
+  /// The same for ranges that have been read.
+  public static long beforeStart(List<OffsetRange> lost, long startOffset) {
+    return lost.stream()
         .filter(range -> range.from() < startOffset && startOffset <= range.to())
         .mapToLong(OffsetRange::from)
         .findFirst()

@@ -25,7 +25,7 @@ final class DirectoryWatch {
   static final Duration TICK = Duration.ofMillis(250);
 
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryWatch.class);
-  private static final int PATIENCE = 6;
+  static final int PATIENCE = 6;
   private static final int TICKS_BETWEEN_WRITES = 2;
 
   /// Early retention rejects producers only briefly, which is no reason to move a leader.
@@ -121,7 +121,9 @@ final class DirectoryWatch {
             || isStuck
             || (home.health().state().hangs() && oldest >= timeoutTicks);
     if (hangs) {
-      return disk.others().oldestAge() >= timeoutTicks / 2
+      // No shared work begins once the hang is known, so what is left of it is stuck.
+      boolean blocksOthers = home.health().state().hangs() && home.health().hasSharedWork();
+      return blocksOthers || disk.others().oldestAge() >= timeoutTicks / 2
           ? DirectoryState.IO_HANGS
           : DirectoryState.FSYNC_HANGS;
     }

@@ -1,6 +1,7 @@
 package io.millrace.storage.health;
 
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// The problems of a log directory.
 public final class DirectoryHealth {
@@ -8,6 +9,7 @@ public final class DirectoryHealth {
   private final DirectoryFailure failure;
   private final DiskReserve reserve;
   private final DamageReports damages;
+  private final AtomicInteger sharedWork = new AtomicInteger();
 
   /// Written by [io.millrace.storage.directory.DirectoryWatch].
   private volatile DirectoryState state = DirectoryState.HEALTHY;
@@ -38,6 +40,20 @@ public final class DirectoryHealth {
 
   public void enter(DirectoryState next) {
     state = next;
+  }
+
+  /// Called by a task that serves other directories too, before it may wait for this disk.
+  public void beginSharedWork() {
+    sharedWork.incrementAndGet();
+  }
+
+  public void endSharedWork() {
+    sharedWork.decrementAndGet();
+  }
+
+  /// Whether a hanging disk would stop the work of other directories now.
+  public boolean hasSharedWork() {
+    return sharedWork.get() > 0;
   }
 
   /// Keeps a producer from waiting for a disk that is known to hang.

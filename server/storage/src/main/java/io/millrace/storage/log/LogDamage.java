@@ -31,6 +31,7 @@ public final class LogDamage {
   private volatile DamageMark mark;
   private volatile boolean isUnresolved;
   private volatile boolean isFoundInUse;
+  private volatile boolean isUnreadableReported;
 
   LogDamage(LogView log, Disk disk, Path path, LogRecovery.Findings found) {
     this.log = log;
@@ -55,6 +56,22 @@ public final class LogDamage {
   /// Reads the offsets that this replica has lost, in order.
   public List<OffsetRange> lostOffsets() throws IOException {
     return LostOffsets.read(disk, path).orElse(List.of());
+  }
+
+  /// Like [#lostOffsets], but empty if the file cannot be read: the records matter more than it.
+  public List<OffsetRange> lostOffsetsForFollower() {
+    try {
+      return lostOffsets();
+    } catch (IOException e) {
+      if (!isUnreadableReported) {
+        isUnreadableReported = true;
+        LOG.error(
+            "Cannot read {}: {}. Replicas that copy this log do not learn which offsets it has lost",
+            path.resolve(LostOffsets.FILE),
+            e.getMessage());
+      }
+      return List.of();
+    }
   }
 
   /// Whether the first records of the log are missing.
@@ -114,8 +131,9 @@ public final class LogDamage {
   }
 
   /// See [LostOffsets#beforeStart].
-  public long lostBeforeStart() throws IOException {
-    return LostOffsets.beforeStart(disk, path, log.startOffset());
+  public long lostBeforeStart() {
+    long start = log.startOffset();
+    return start == 0 ? -1 : LostOffsets.beforeStart(lostOffsetsForFollower(), start);
   }
 
   /// Removes the mark, because this replica is no longer expected to have the missing records.
