@@ -70,6 +70,40 @@ final class HangingDiskTest {
   }
 
   @Test
+  void aNewLogStartOnTheHangingDiskStopsNoOtherCopy() {
+    createPartitions();
+    Node leader = cluster.node(1);
+    Node follower = cluster.node(2);
+    List<LedPartition> led = List.copyOf(leader.server().orElseThrow().partitions().led());
+    LedPartition healthy = copiedTo(follower, HEALTHY, led).getFirst();
+    LedPartition hanging = copiedTo(follower, HANGING, led).getFirst();
+    append(leader, hanging);
+    follower.host().disk().faults().hang(HANGING);
+
+    simulation.run(leader.host(), "delete", () -> hanging.deleteRecordsBefore(1));
+    simulation.runFor(Duration.ofSeconds(1));
+    append(leader, healthy);
+
+    assertThat(uncommitted(led)).isEmpty();
+  }
+
+  @Test
+  void aNodeStartsWithoutADiskThatHangs() {
+    createPartitions();
+    Node node = cluster.node(2);
+    node.kill();
+    node.host().restart();
+    node.host().disk().faults().hang(HANGING);
+
+    node.start();
+    simulation.runUntil(node::isServing, LIMIT);
+
+    assertThat(node.server().orElseThrow().partitions().followed())
+        .isNotEmpty()
+        .allMatch(each -> each.log().path().startsWith(HEALTHY));
+  }
+
+  @Test
   void aStopNoticesThatItWaitsForTheDisk() {
     createPartitions();
     Node node = cluster.node(2);

@@ -10,11 +10,13 @@ import io.millrace.storage.directory.DataFormat;
 import io.millrace.storage.directory.KafkaDirectory;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.directory.StartProbe;
 import io.millrace.storage.flush.DirectoryLoad;
 import io.millrace.storage.health.LogDirectoryException;
 import io.millrace.storage.log.LogDirectoryOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,9 +27,12 @@ public final class DataDirectories {
 
   /// Throws `IOException` with a one-line message for the operator if a directory cannot be used.
   public static LogDirectories open(
-      Host host, BrokerConfig config, ConnectionPool network, NodeResources resources)
+      Host node, BrokerConfig config, ConnectionPool network, NodeResources resources)
       throws IOException, InterruptedException {
     StorageConfig storage = config.storage();
+    Duration stallTimeout = config.settings().get(BrokerKeys.DISK_STALL_TIMEOUT_MS);
+    Host host =
+        StartProbe.run(node, storage.metadataDirectory(), storage.directories(), stallTimeout);
     DataFormat.checkAll(host.disk(), List.of(storage.metadataDirectory()));
     DataFormat.checkAll(host.disk(), storage.directories());
     KafkaDirectory.refuse(host.disk(), List.of(storage.metadataDirectory()));
@@ -50,7 +55,7 @@ public final class DataDirectories {
                     config.settings().get(BrokerKeys.LOG_DIRECT_IO_ENABLE)))
             .withReserveBytes(storage.reserveBytes())
             .withBudgets(resources.ofStorage())
-            .withStallTimeout(config.settings().get(BrokerKeys.DISK_STALL_TIMEOUT_MS));
+            .withStallTimeout(stallTimeout);
     return LogDirectories.open(host, storage.metadataDirectory(), storage.directories(), options);
   }
 
