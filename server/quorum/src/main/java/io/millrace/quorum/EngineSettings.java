@@ -1,9 +1,11 @@
 package io.millrace.quorum;
 
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -51,7 +53,8 @@ final class EngineSettings {
         properties, isAlone ? millis(Duration.ofMillis(10)) : min);
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
         properties, isAlone ? millis(Duration.ofMillis(20)) : max);
-    RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(requestTimeout(settings)));
+    RaftServerConfigKeys.Rpc.setRequestTimeout(
+        properties, millis(requestTimeout(settings.electionTimeoutMax())));
     // The pause between attempts to reach an unresponsive voter.
     RaftServerConfigKeys.Rpc.setSleepTime(properties, millis(Duration.ofMillis(25)));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
@@ -81,8 +84,21 @@ final class EngineSettings {
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_PART);
   }
 
-  static Duration requestTimeout(QuorumSettings settings) {
-    Duration twice = settings.electionTimeoutMax().multipliedBy(2);
+  /// Changes the upper bound of the election timeout of a running engine. The engine has no method
+  /// for that, but reads the field anew for every wait.
+  static void setElectionTimeoutMax(RaftServer.Division division, Duration timeout) {
+    Object properties = division.properties();
+    try {
+      Field field = properties.getClass().getDeclaredField("rpcTimeoutMax");
+      field.setAccessible(true);
+      field.set(properties, millis(timeout));
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Ratis keeps its election timeout elsewhere", e);
+    }
+  }
+
+  static Duration requestTimeout(Duration electionTimeoutMax) {
+    Duration twice = electionTimeoutMax.multipliedBy(2);
     Duration second = Duration.ofSeconds(1);
     return twice.compareTo(second) > 0 ? twice : second;
   }

@@ -75,8 +75,7 @@ final class QuorumRpc implements RaftServerRpc {
 
     Witnesses witnesses();
 
-    /// The response timeout. A snapshot chunk may take ten times as long.
-    Duration timeout();
+    ElectionTimeout electionTimeout();
 
     boolean isOpen();
 
@@ -155,18 +154,25 @@ final class QuorumRpc implements RaftServerRpc {
   /// node becomes an observer instead.
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    long began = wiring.clock().nanos();
     checkCandidacy(request);
     if (!request.getPreVote()) {
+      wiring.electionTimeout().noteElection(request.getCandidateTerm());
       wiring.castVote(request.getCandidateTerm(), server.getId());
     }
     RequestVoteReplyProto reply =
         RequestVoteReplyProto.parseFrom(
             call(RpcMessage.REQUEST_VOTE, request.getServerRequest(), request));
+    noteRequest(began, -1);
     if (!reply.getShouldShutdown()) {
       return reply;
     }
     wiring.onForgotten();
     return reply.toBuilder().setShouldShutdown(false).build();
+  }
+
+  private void noteRequest(long beganNanos, long leaderTerm) {
+    wiring.electionTimeout().noteRequest(beganNanos, wiring.clock().nanos(), leaderTerm);
   }
 
   private void checkCandidacy(RequestVoteRequestProto request) throws IOException {
@@ -198,10 +204,12 @@ final class QuorumRpc implements RaftServerRpc {
       throws IOException {
     long acknowledged =
         wiring.followers().info(addresseeId(request)).map(FollowerInfo::getMatchIndex).orElse(-1L);
+    long began = wiring.clock().nanos();
     AppendEntriesReplyProto reply =
         AppendEntriesReplyProto.parseFrom(
             call(RpcMessage.APPEND_ENTRIES, request.getServerRequest(), request));
     checkTerm(request.getServerRequest(), request.getLeaderTerm(), reply.getTerm());
+    noteRequest(began, request.getLeaderTerm());
     checkKeepsEntries(request, reply, acknowledged);
     if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY) {
       pauseIfFails(() -> wiring.verifyEntries(reply.getNextIndex()));
@@ -310,8 +318,7 @@ final class QuorumRpc implements RaftServerRpc {
     wiring.keepVote();
     int size = request.getSerializedSize();
     Duration timeout =
-        wiring
-            .timeout()
+        EngineSettings.requestTimeout(wiring.electionTimeout().current())
             .multipliedBy(kind == RpcMessage.INSTALL_SNAPSHOT ? 10 : 1 + size / BYTES_PER_TIMEOUT);
     try {
       return RpcMessage.answered(
@@ -407,6 +414,7 @@ final class QuorumRpc implements RaftServerRpc {
   /// this node's disk.
   ByteBuffer answer(ByteBuffer message) throws IOException {
     AbstractMessage answer;
+    long began = wiring.clock().nanos();
     try {
       checkOpen();
       ByteBuffer content = RpcMessage.content(message);
@@ -423,14 +431,18 @@ final class QuorumRpc implements RaftServerRpc {
                       Peers.nodeId(candidate), TermIndex.valueOf(request.getCandidateLastEntry()));
               RequestVoteReplyProto reply = server.requestVote(request);
               if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
+                wiring.electionTimeout().noteElection(request.getCandidateTerm());
                 wiring.castVote(request.getCandidateTerm(), candidate);
+                noteRequest(began, -1);
               }
               yield reply;
             }
             case RpcMessage.APPEND_ENTRIES -> {
               AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(content);
               checkAddressee(request.getServerRequest());
-              yield appendInTurn(withVerifiedCommit(request));
+              AppendEntriesReplyProto reply = appendInTurn(withVerifiedCommit(request));
+              noteRequest(began, request.getLeaderTerm());
+              yield reply;
             }
             case RpcMessage.INSTALL_SNAPSHOT -> {
               InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(content);

@@ -61,6 +61,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private final LeaderProbe leaderProbe;
   private final Membership membership;
   private final ProgressNotes notes;
+  private final ElectionTimeout electionTimeout;
 
   private @Nullable FollowerDelivery handOver;
   private Tasks.@Nullable Task handOverTask;
@@ -102,6 +103,16 @@ public final class RatisMetadataLog implements MetadataLog {
     this.leaderProbe = new LeaderProbe(host, this.transport, this::division);
     this.membership = new Membership(host, this.transport, settings.self(), callbacks);
     this.notes = new ProgressNotes(host.clock(), callbacks);
+    this.electionTimeout =
+        new ElectionTimeout(settings.electionTimeoutMax(), this::setElectionTimeout);
+  }
+
+  private void setElectionTimeout(Duration timeout) {
+    try {
+      EngineSettings.setElectionTimeoutMax(division(), timeout);
+    } catch (IOException closed) {
+      // There are no more elections.
+    }
   }
 
   /// Whether the node's directory was formatted.
@@ -165,8 +176,8 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     @Override
-    public Duration timeout() {
-      return EngineSettings.requestTimeout(settings);
+    public ElectionTimeout electionTimeout() {
+      return electionTimeout;
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.jspecify.annotations.Nullable;
 
 /// Carries messages between the nodes of a test, over links that can be cut in either direction, or
@@ -32,6 +33,7 @@ final class CuttableNetwork {
   private final AtomicInteger snapshotCount = new AtomicInteger();
   private volatile boolean losesEntries;
   private volatile long bytesPerSecond = Long.MAX_VALUE;
+  private volatile Duration voteDelay = Duration.ZERO;
   private volatile String domain = "";
 
   CuttableNetwork(Clock clock) {
@@ -99,6 +101,11 @@ final class CuttableNetwork {
     bytesPerSecond = rate;
   }
 
+  /// Every vote takes this long, as if it were written to a slow disk.
+  void delayVotes(Duration delay) {
+    voteDelay = delay;
+  }
+
   void heal() {
     losesEntries = false;
     cut.clear();
@@ -122,6 +129,10 @@ final class CuttableNetwork {
         snapshotCount.incrementAndGet();
       }
       pass(from, to.nodeId());
+      if (RpcMessage.kind(message) == RpcMessage.REQUEST_VOTE
+          && !RequestVoteRequestProto.parseFrom(RpcMessage.content(copy(message))).getPreVote()) {
+        clock.sleep(voteDelay);
+      }
       if (losesEntries && RpcMessage.kind(message) == RpcMessage.APPEND_ENTRIES) {
         throw new IOException("lost");
       }

@@ -10,14 +10,18 @@ import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
+import java.io.File;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +85,18 @@ class RatisMetadataLogTest {
       }
       quorum.assertAllEqual();
       assertThat(quorum.node(1).recorder().names()).isEqualTo(acknowledged);
+    }
+  }
+
+  @Test
+  void aLeaderIsElectedAlthoughAVoteTakesLongerThanTheElectionTimeout() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.startAll(1, 2, 3);
+      quorum.commit("before");
+      quorum.network.delayVotes(Duration.ofMillis(800));
+      quorum.kill(quorum.leader().id());
+      quorum.commit("after");
+      assertThat(quorum.leader().recorder().names()).contains("before", "after");
     }
   }
 
@@ -159,18 +175,26 @@ class RatisMetadataLogTest {
       for (int i = 0; i < 45; i++) {
         quorum.commit("r" + i, 20, 30_000);
       }
-      try (var files = Files.walk(directory)) {
-        for (Path file : files.filter(each -> each.toString().endsWith(".snapshot")).toList()) {
-          try (FileChannel snapshot = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            snapshot.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), snapshot.size() / 2);
-          }
-        }
-      }
+      damageSnapshots(directory.toFile());
       quorum.commit("later");
 
       TestQuorum.Node back = quorum.start(away, TestQuorum.voters(1, 2, 3));
       quorum.assertAllEqual();
       assertThat(back.recorder().snapshots()).isPositive();
+    }
+  }
+
+  /// The nodes run, and `Files.walk` would fail at a file that they rename or delete meanwhile.
+  private static void damageSnapshots(File folder) throws IOException {
+    for (File file : Objects.requireNonNullElse(folder.listFiles(), new File[0])) {
+      if (file.getName().endsWith(".snapshot")) {
+        try (FileChannel snapshot = FileChannel.open(file.toPath(), StandardOpenOption.WRITE)) {
+          snapshot.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), snapshot.size() / 2);
+        } catch (NoSuchFileException _) {
+          // A newer snapshot has replaced it.
+        }
+      }
+      damageSnapshots(file);
     }
   }
 
