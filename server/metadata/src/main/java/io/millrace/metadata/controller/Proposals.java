@@ -15,6 +15,7 @@ import io.millrace.metadata.controller.config.TableRules;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.message.ErrorCode;
@@ -41,7 +42,11 @@ final class Proposals {
   private final MetadataLog log;
   private final CommittedMetadata metadata;
 
-  private final ReentrantLock lock = new ReentrantLock();
+  /// Taken before [#lock] by all but [UrgentCommand]s. So heartbeats and commits wait for one
+  /// decision at most, however many clients send commands.
+  private final ReentrantLock turn = new ReentrantLock(true);
+
+  private final ReentrantLock lock = new ReentrantLock(true);
   private final Condition queued = lock.newCondition();
 
   @GuardedBy("lock")
@@ -98,6 +103,18 @@ final class Proposals {
   }
 
   <A> Proposal<A> propose(Command<A> command) throws CommandFailedException {
+    if (command instanceof UrgentCommand) {
+      return decide(command);
+    }
+    turn.lock();
+    try {
+      return decide(command);
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private <A> Proposal<A> decide(Command<A> command) throws CommandFailedException {
     lock.lock();
     try {
       checkTakesCommands();

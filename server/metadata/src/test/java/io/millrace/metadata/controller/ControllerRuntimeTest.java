@@ -10,6 +10,8 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.UrgentCommand;
+import io.millrace.metadata.controller.node.IsBeyondLog;
 import io.millrace.metadata.controller.topic.DeleteTopics;
 import io.millrace.metadata.controller.topic.DeleteTopics.TopicRef;
 import io.millrace.metadata.log.LocalMetadataLog;
@@ -27,6 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -110,6 +113,40 @@ class ControllerRuntimeTest {
       assertThatThrownBy(() -> runtime.addListener(delta -> {}))
           .isInstanceOf(IllegalStateException.class);
     }
+  }
+
+  @Test
+  void anUrgentCommandPassesThoseThatWait() throws Exception {
+    List<String> decided = Collections.synchronizedList(new ArrayList<>());
+    CountDownLatch slow = new CountDownLatch(1);
+    try (ControllerRuntime runtime = runtime(localLog())) {
+      runtime.start();
+      Clusters.start(runtime, 1);
+      List<Thread> threads = new ArrayList<>();
+      for (String name : List.of("slow", "waiting", "urgent")) {
+        Command<Boolean> ordinary =
+            situation -> {
+              decided.add(name);
+              awaitQuietly(slow);
+              return new IsBeyondLog(0).decide(situation);
+            };
+        UrgentCommand<Boolean> urgent = ordinary::decide;
+        Thread thread =
+            Thread.ofPlatform()
+                .start(
+                    new FutureTask<>(
+                        () -> runtime.propose(name.equals("urgent") ? urgent : ordinary)));
+        threads.add(thread);
+        while (thread.getState() != Thread.State.WAITING || decided.isEmpty()) {
+          Thread.sleep(1);
+        }
+      }
+      slow.countDown();
+      for (Thread thread : threads) {
+        thread.join();
+      }
+    }
+    assertThat(decided).containsExactly("slow", "urgent", "waiting");
   }
 
   private static void awaitQuietly(CountDownLatch latch) {

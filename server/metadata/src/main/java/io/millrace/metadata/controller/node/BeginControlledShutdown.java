@@ -5,10 +5,10 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.controller.decision.BrokerEpoch;
-import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 import io.millrace.metadata.controller.partition.PartitionChanges;
 import io.millrace.metadata.record.MetadataRecord;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.List;
 /// the broker keeps leading until another replica is in sync, or until it stops. The only broker of
 /// a cluster hands over nothing.
 public record BeginControlledShutdown(int brokerId, long brokerEpoch)
-    implements Command<BeginControlledShutdown.ShutdownProgress> {
+    implements UrgentCommand<BeginControlledShutdown.ShutdownProgress> {
 
   /// The progress of a controlled shutdown.
   ///

@@ -2,10 +2,10 @@ package io.millrace.metadata.controller.node;
 
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.controller.decision.BrokerEpoch;
-import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 import io.millrace.metadata.controller.partition.PartitionChanges;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.Uuid;
@@ -15,7 +15,7 @@ import java.util.List;
 /// Reports failed log directories of a broker (KIP-858). Its replicas there lose leadership and
 /// leave the ISR. A broker without any directory is fenced.
 public record FailDirectories(int brokerId, long brokerEpoch, List<Uuid> directories)
-    implements Command<Outcome> {
+    implements UrgentCommand<Outcome> {
 
   @Override
   public Decision<Outcome> decide(Situation situation) {

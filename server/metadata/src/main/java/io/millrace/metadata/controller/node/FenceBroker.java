@@ -2,10 +2,10 @@ package io.millrace.metadata.controller.node;
 
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.controller.decision.BrokerEpoch;
-import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 import io.millrace.metadata.controller.partition.PartitionChanges;
 import io.millrace.metadata.record.MetadataRecord;
 import java.util.ArrayList;
@@ -13,7 +13,8 @@ import java.util.List;
 
 /// Fences a broker that is gone: it loses all leaderships and leaves all ISRs. This command moves
 /// up to `limit` partitions; [ReplaceFenced] moves the rest.
-public record FenceBroker(int brokerId, long brokerEpoch, int limit) implements Command<Outcome> {
+public record FenceBroker(int brokerId, long brokerEpoch, int limit)
+    implements UrgentCommand<Outcome> {
 
   /// Moves all partitions of the broker at once.
   public FenceBroker(int brokerId, long brokerEpoch) {

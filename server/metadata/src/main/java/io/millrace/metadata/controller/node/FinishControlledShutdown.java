@@ -1,14 +1,15 @@
 package io.millrace.metadata.controller.node;
 
 import io.millrace.metadata.controller.decision.BrokerEpoch;
-import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 
 /// Fences a broker that is about to stop. The only broker of a cluster is not fenced, so that it
 /// keeps leading after its restart.
-public record FinishControlledShutdown(int brokerId, long brokerEpoch) implements Command<Outcome> {
+public record FinishControlledShutdown(int brokerId, long brokerEpoch)
+    implements UrgentCommand<Outcome> {
 
   @Override
   public Decision<Outcome> decide(Situation situation) {

@@ -10,10 +10,10 @@ import io.millrace.metadata.Partition;
 import io.millrace.metadata.SharedSettings;
 import io.millrace.metadata.controller.BrokerSessions;
 import io.millrace.metadata.controller.config.IncrementalAlterConfigs;
-import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 import io.millrace.metadata.controller.partition.AssignReplicas;
 import io.millrace.metadata.controller.partition.PartitionChanges;
 import io.millrace.metadata.record.MetadataRecord;
@@ -43,7 +43,7 @@ public record RegisterBroker(
     List<Uuid> logDirs,
     SortedMap<String, FeatureRange> features,
     StorageProof proof)
-    implements Command<RegisterBroker.Registration> {
+    implements UrgentCommand<RegisterBroker.Registration> {
 
   /// The epoch under which a broker is registered, -1 if it is not.
   ///

@@ -1,13 +1,14 @@
 package io.millrace.metadata.controller.node;
 
-import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 import io.millrace.metadata.controller.partition.Moved;
 
 /// Removes a fenced broker as leader and from the ISR of up to `limit` more partitions. Does
 /// nothing if the broker is active, or has registered again.
-public record ReplaceFenced(int brokerId, long brokerEpoch, int limit) implements Command<Moved> {
+public record ReplaceFenced(int brokerId, long brokerEpoch, int limit)
+    implements UrgentCommand<Moved> {
 
   @Override
   public Decision<Moved> decide(Situation situation) {

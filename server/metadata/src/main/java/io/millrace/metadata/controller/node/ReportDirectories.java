@@ -5,10 +5,10 @@ import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.controller.decision.BrokerEpoch;
-import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 import io.millrace.metadata.controller.partition.PartitionChange;
 import io.millrace.metadata.controller.partition.PartitionChanges;
 import io.millrace.metadata.record.MetadataRecord;
@@ -21,7 +21,7 @@ import java.util.List;
 /// impaired ([PartitionChange]).
 ///
 /// @param reports at most one per broker
-public record ReportDirectories(List<Report> reports) implements Command<Outcome> {
+public record ReportDirectories(List<Report> reports) implements UrgentCommand<Outcome> {
   /// The report of a broker. It is ignored if the broker has registered again since.
   public record Report(int brokerId, long brokerEpoch, List<DirectoryStatus> directories) {
     /// The statuses that add something to the image. A stamp never decreases, because heartbeats

@@ -2,17 +2,17 @@ package io.millrace.metadata.controller.node;
 
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.controller.decision.BrokerEpoch;
-import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 import io.millrace.metadata.controller.partition.PartitionChanges;
 import io.millrace.metadata.record.MetadataRecord;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Unfences a broker that has caught up with the metadata log.
-public record UnfenceBroker(int brokerId, long brokerEpoch) implements Command<Outcome> {
+public record UnfenceBroker(int brokerId, long brokerEpoch) implements UrgentCommand<Outcome> {
 
   @Override
   public Decision<Outcome> decide(Situation situation) {

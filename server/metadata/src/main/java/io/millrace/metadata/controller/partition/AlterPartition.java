@@ -5,10 +5,10 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.controller.decision.BrokerEpoch;
-import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Changes the ISRs of partitions as their leader proposes (KIP-497, KIP-841, KIP-903). If that
 /// completes a reassignment, the reassignment ends.
 public record AlterPartition(int brokerId, long brokerEpoch, List<IsrProposal> partitions)
-    implements Command<AlterPartition.AlteredPartitions> {
+    implements UrgentCommand<AlterPartition.AlteredPartitions> {
 
   /// An ISR that the leader of `leaderEpoch` proposes. `partitionEpoch` identifies the partition
   /// state that it knows, and `recovering` says whether it is still recovering.
