@@ -68,6 +68,11 @@ public final class PeerCalls {
     }
   }
 
+  /// Fails the calls that wait for a response of this node.
+  void giveUp(Net.Endpoint node) {
+    pool.giveUp(node);
+  }
+
   private Calls enter(Target target, Deadline deadline) throws IOException, InterruptedException {
     lock.lock();
     try {

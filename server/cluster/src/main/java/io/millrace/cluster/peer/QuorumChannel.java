@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +43,9 @@ public final class QuorumChannel implements ControllerChannel {
 
   /// The voters, as of the last heartbeat before the view became stale.
   private volatile List<Net.Endpoint> voters = List.of();
+
+  /// The leader, until it has responded to the last heartbeat.
+  private volatile Net.@Nullable Endpoint silentLeader;
 
   /// Counts the voters that were tried without success.
   private final AtomicInteger guesses = new AtomicInteger();
@@ -98,13 +102,35 @@ public final class QuorumChannel implements ControllerChannel {
   private Optional<ApiMessage> sendToLeader(
       ApiKey api, short version, ApiMessage request, Deadline deadline)
       throws IOException, InterruptedException {
+    boolean isHeartbeat = api == ApiKey.BROKER_HEARTBEAT;
     if (controller.isLeading()) {
+      if (isHeartbeat) {
+        endCallsToSilentLeader();
+      }
       return Optional.of(local.handle(api, version, request));
     }
-    Optional<Net.Endpoint> leader = leader();
-    return leader.isEmpty()
-        ? Optional.empty()
-        : Optional.of(calls.call(leader.get(), api, version, request, deadline));
+    Net.Endpoint leader = leader().orElse(null);
+    if (leader == null) {
+      return Optional.empty();
+    } else if (!isHeartbeat) {
+      return Optional.of(calls.call(leader, api, version, request, deadline));
+    }
+    if (!leader.equals(silentLeader)) {
+      endCallsToSilentLeader();
+    }
+    silentLeader = leader;
+    ApiMessage response = calls.call(leader, api, version, request, deadline);
+    silentLeader = null;
+    return Optional.of(response);
+  }
+
+  /// Forwarded requests would wait for their whole timeout at a controller whose machine is dead.
+  private void endCallsToSilentLeader() {
+    Net.Endpoint former = silentLeader;
+    if (former != null) {
+      silentLeader = null;
+      calls.giveUp(former);
+    }
   }
 
   /// A voter learns of a new leader only after it has written the new term, which a slow disk
