@@ -46,6 +46,10 @@ public interface Tasks {
   /// `count` is above zero.
   default void compensateForBlocked(int count) {}
 
+  /// Lets other cheap tasks run. They are not preempted, so one that has worked for some
+  /// milliseconds without waiting calls this.
+  default void giveWay() {}
+
   /// The number of tasks that can run at the same time. The default does not depend on the machine,
   /// as a simulation needs.
   default int processors() {

@@ -341,6 +341,11 @@ public final class MessageReader {
     countHeap((long) OBJECT_BYTES * count);
   }
 
+  /// The approximate heap of what has been read.
+  public long heapBytes() {
+    return heapBytes;
+  }
+
   private void countHeap(long bytes) {
     heapBytes += bytes;
     if (heapBytes > heapLimit) {

@@ -14,6 +14,7 @@ final class JdkTasks implements Tasks {
   private static final int MAX_BULK_THREADS = 128;
   private static final int SMALL_BYTES = 16 << 10;
   private static final int MEDIUM_BYTES = 128 << 10;
+  private static final long GIVE_WAY_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -106,6 +107,14 @@ final class JdkTasks implements Tasks {
   @Override
   public void compensateForBlocked(int count) {
     Carriers.setExtra(2 * count);
+  }
+
+  /// Sleeps, because threads that yield can keep a carrier among themselves.
+  @Override
+  public void giveWay() {
+    if (Thread.currentThread().isVirtual()) {
+      LockSupport.parkNanos(GIVE_WAY_NANOS);
+    }
   }
 
   @Override

@@ -44,6 +44,10 @@ final class Admission {
 
   private long totalBytes;
 
+  /// The connections that the controller listener has beyond the capacity. Clients cause many of
+  /// them, through forwarded requests, so they must not count against followers.
+  private int reservedByQuorum;
+
   private ConnectionCapacity capacity = ConnectionCapacity.UNLIMITED;
 
   private AdmissionLimits limits;
@@ -139,6 +143,8 @@ final class Admission {
     }
     if (!limits.exempt().contains(listener)) {
       count++;
+    } else if (!isInterBroker(listener) && shortage(listener).isPresent()) {
+      reservedByQuorum = Math.min(reservedByQuorum + 1, FOR_NODES);
     }
     total++;
     totalBytes += capacity.bytesOf(listener);
@@ -148,10 +154,14 @@ final class Admission {
   }
 
   private int allowance(String listener, String address) {
-    if (capacity.interBroker().filter(listener::equals).isPresent()) {
-      return nodeAddresses.contains(address) ? FOR_BROKERS : FOR_UNKNOWN;
+    if (isInterBroker(listener)) {
+      return reservedByQuorum + (nodeAddresses.contains(address) ? FOR_BROKERS : FOR_UNKNOWN);
     }
     return limits.exempt().contains(listener) ? FOR_NODES : 0;
+  }
+
+  private boolean isInterBroker(String listener) {
+    return capacity.interBroker().filter(listener::equals).isPresent();
   }
 
   /// Notes that a connection from this address is a node's.
@@ -171,6 +181,8 @@ final class Admission {
   void leave(String listener, String address) {
     if (!limits.exempt().contains(listener)) {
       count--;
+    } else if (!isInterBroker(listener) && reservedByQuorum > 0) {
+      reservedByQuorum--;
     }
     total--;
     totalBytes -= capacity.bytesOf(listener);

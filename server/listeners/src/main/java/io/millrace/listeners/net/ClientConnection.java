@@ -37,6 +37,8 @@ public final class ClientConnection {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
+  private static final Duration TIME_SLICE = Duration.ofMillis(2);
+
   /// How long a connection beyond the capacity has to send its first request.
   private static final Duration PROBATION = Duration.ofSeconds(3);
 
@@ -120,6 +122,8 @@ public final class ClientConnection {
         new FrameReader(
             socket, host.clock(), shared.memory(), shared.readBuffers(), maxRequestBytes);
     this.responses = new ResponseQueue(socket, host, tasks, shared.sendBuffers(), this::close);
+    // The request has been handled by then, and the wait may last as long as the client likes.
+    responses.beforeWaitingForRoom(frames::release);
     this.lending = new Lending(shared.readers(), socket, frames, responses);
     Caller caller = new Caller(listener, socket.remote(), watch(), login);
     this.dispatcher =
@@ -265,9 +269,11 @@ public final class ClientConnection {
         login.identify(socket.certifiedName());
       }
       boolean isProducer = false;
+      long busyNanos = 0;
       for (ByteBuffer frame = next(); frame != null; frame = next()) {
         isProducer = Loan.suits(frame);
-        lastRequestNanos = host.clock().nanos();
+        long began = host.clock().nanos();
+        lastRequestNanos = began;
         boolean goOn;
         try {
           // A response sent meanwhile may have started a pause.
@@ -280,6 +286,12 @@ public final class ClientConnection {
           return false;
         } else if (needsOwnThread()) {
           return true;
+        }
+        // The task of a client that always has another request never waits by itself.
+        busyNanos += host.clock().nanos() - began;
+        if (busyNanos >= TIME_SLICE.toNanos()) {
+          busyNanos = 0;
+          host.tasks().giveWay();
         }
       }
       if (isProducer) {

@@ -110,6 +110,11 @@ final class Lending {
     }
   }
 
+  /// Whether the current request takes no [RequestMemory].
+  boolean isInReadBuffer() {
+    return frames.isInPlace();
+  }
+
   /// Whether the reading task has nothing to do but wait for the current reply.
   boolean isAlone() {
     return frames.isDrained() && responses.isIdle();

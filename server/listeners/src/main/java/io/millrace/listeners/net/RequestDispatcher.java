@@ -50,8 +50,8 @@ final class RequestDispatcher {
     QUERIES.addAll(List.of(ApiKey.METADATA, ApiKey.OFFSET_FOR_LEADER_EPOCH));
   }
 
-  /// A larger query does not wait, since it would hold memory that all connections share.
-  private static final int MAX_WAITING_QUERY_BYTES = 256 << 10;
+  /// A waiting reply may keep its request, a copy for the controller, and the results so far.
+  private static final int COPIES_OF_REQUEST = 4;
 
   private final ApiRegistry apis;
   private final Caller caller;
@@ -61,6 +61,9 @@ final class RequestDispatcher {
   private final RequestFailures failures;
   private final Notices notices;
   private boolean isFirst = true;
+
+  /// The heap that the reply to the current request may keep while it waits.
+  private long keptBytes;
 
   RequestDispatcher(
       ApiRegistry apis,
@@ -114,7 +117,8 @@ final class RequestDispatcher {
                   .formatted(version, api, api.lowestVersion(), api.highestStableVersion()));
     }
     Request request = new Request(handler.get(), frame, ResponseSlot.of(frame, api, version));
-    if (QUERIES.contains(api) && frame.remaining() <= MAX_WAITING_QUERY_BYTES) {
+    // A query in memory that all connections share does not wait.
+    if (QUERIES.contains(api) && lending.isInReadBuffer()) {
       responses.drain();
     }
     if (!handler.get().waitsForOtherLargeRequests()) {
@@ -177,9 +181,23 @@ final class RequestDispatcher {
             request,
             () -> {
               ApiMessage body = api.readRequest(reader, version);
+              // Produce counts its replies itself, and fetches have their own limits.
+              boolean keepsRequest = api != ApiKey.PRODUCE && api != ApiKey.FETCH;
+              keptBytes = keepsRequest ? COPIES_OF_REQUEST * reader.heapBytes() : 0;
+              if (!responses.hasRoomFor(keptBytes)) {
+                return refuseForHeap(request);
+              }
               Optional<Reply> refusal = usage.admit(body, sizeInBytes, mayWait);
               return refusal.isPresent() ? refusal.get() : request.handler().handle(body, context);
             }));
+  }
+
+  private Reply refuseForHeap(Request request) {
+    notices.log(
+        caller.address().host() + " heap",
+        "Refused a large %s request from %s: waiting requests take a quarter of the heap (--heap)"
+            .formatted(request.api(), caller.address()));
+    return request.failure(ErrorCode.REQUEST_TIMED_OUT);
   }
 
   private interface Handling {
@@ -228,7 +246,7 @@ final class RequestDispatcher {
       case Reply.Later(Reply.Answer answer) ->
           (lending.isAlone() && answer.awaitBriefly())
               ? responses.send(slot, answer.await())
-              : responses.sendLater(slot, answer);
+              : responses.sendLater(slot, answer, keptBytes);
       case Reply.Silent _ -> true;
       case Reply.Close(String reason) -> close(reason);
     };

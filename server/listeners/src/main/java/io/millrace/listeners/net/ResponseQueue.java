@@ -45,6 +45,7 @@ final class ResponseQueue {
   private volatile TaskKind tasks;
   private volatile SendBuffers buffers;
   private final Runnable onFailure;
+  private Runnable beforeWaitingForRoom = () -> {};
   private final ResponseWriter writer;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -76,6 +77,11 @@ final class ResponseQueue {
     this.writer = new ResponseWriter(socket, host.clock(), buffers);
   }
 
+  /// Sets what the reading task does before it waits for the client's earlier replies.
+  void beforeWaitingForRoom(Runnable action) {
+    beforeWaitingForRoom = action;
+  }
+
   /// Sends a finished response in request order. Returns false if the connection is closed.
   ///
   /// @throws UnsendableException if the response cannot be encoded; another may be sent in its
@@ -97,9 +103,15 @@ final class ResponseQueue {
 
   /// Sends a response in request order once it is ready. Returns false if the connection is closed.
   boolean sendLater(ResponseSlot slot, Reply.Answer answer) throws InterruptedException {
+    return sendLater(slot, answer, 0);
+  }
+
+  /// @param requestBytes the heap of the request, which the reply may keep
+  boolean sendLater(ResponseSlot slot, Reply.Answer answer, long requestBytes)
+      throws InterruptedException {
     lock.lock();
     try {
-      return enqueue(new Awaited(slot, answer, answer.heapBytes()));
+      return enqueue(new Awaited(slot, answer, Math.max(answer.heapBytes(), requestBytes)));
     } finally {
       lock.unlock();
     }
@@ -183,12 +195,16 @@ final class ResponseQueue {
   @GuardedBy("lock")
   private boolean enqueue(Owed reply) throws InterruptedException {
     boolean isOwed = false;
+    SendBuffers counted = buffers;
+    counted.addOwed(reply.heapBytes()); // It takes its heap while it waits for room, too.
     try {
       while (isFull(owed.size(), owedBytes) && !abandoned) {
+        beforeWaitingForRoom.run();
         changed.await();
       }
       isOwed = !abandoned && owed.add(reply);
     } finally {
+      counted.addOwed(-reply.heapBytes());
       if (!isOwed) {
         reply.abandon();
       }
@@ -215,6 +231,11 @@ final class ResponseQueue {
   /// Whether a connection with so many outstanding replies has to wait with its next request.
   boolean isFull(int count, long heapBytes) {
     return count >= MAX_OWED || buffers.exceedsShare(heapBytes);
+  }
+
+  /// See [SendBuffers#hasRoomFor].
+  boolean hasRoomFor(long heapBytes) {
+    return buffers.hasRoomFor(heapBytes);
   }
 
   /// Has a platform thread write from the next response on.

@@ -190,11 +190,12 @@ final class ResponseWriter {
     long size = heapBytes(chunks) + objectBytes;
     // Consumers and followers may take their time over records, unless these are of many
     // partitions.
-    boolean isLarge =
-        objectBytes >= LargeResponses.MIN_BYTES
-            || (size >= LargeResponses.MIN_BYTES
-                && chunks.stream().allMatch(MessageWriter.Chunk.Bytes.class::isInstance));
     SendBuffers memory = buffers;
+    long minLarge = memory.minLargeBytes();
+    boolean isLarge =
+        objectBytes >= minLarge
+            || (size >= minLarge
+                && chunks.stream().allMatch(MessageWriter.Chunk.Bytes.class::isInstance));
     Pieces pieces = new Pieces(memory.take());
     try {
       if (isLarge) {

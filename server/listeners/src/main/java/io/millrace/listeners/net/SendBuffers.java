@@ -12,7 +12,8 @@ final class SendBuffers {
   /// Beyond this many slow clients, connections send from small buffers on the heap.
   private static final int MAX_BUFFERS = 32;
 
-  private static final int HEAP_BYTES = 16 << 10;
+  private static final int MAX_HEAP_BYTES = 16 << 10;
+  private static final int MIN_HEAP_BYTES = 4 << 10;
 
   private final BufferPool pool =
       new BufferPool(MAX_BUFFERS, () -> ByteBuffer.allocateDirect(BYTES));
@@ -38,6 +39,12 @@ final class SendBuffers {
     return heapBytes > maxOwedBytes || (heapBytes > 0 && owedBytes.get() > 2 * maxLargeBytes);
   }
 
+  /// Whether a request may be handled whose reply may take so much heap while it waits. Each
+  /// connection can have a small one.
+  boolean hasRoomFor(long heapBytes) {
+    return heapBytes < minLargeBytes() || owedBytes.get() <= 4 * maxLargeBytes;
+  }
+
   void addOwed(long bytes) {
     owedBytes.addAndGet(bytes);
   }
@@ -48,13 +55,21 @@ final class SendBuffers {
         Math.min(ResponseQueue.MAX_OWED_BYTES, 2 * maxLargeBytes / Math.max(1, connections));
   }
 
+  /// The size from which a response counts as large. It falls in a crowd, so that the smaller ones
+  /// of all connections fit into the heap.
+  long minLargeBytes() {
+    return Math.min(LargeResponses.MIN_BYTES, maxOwedBytes);
+  }
+
   LargeResponses large() {
     return large;
   }
 
   ByteBuffer take() {
     ByteBuffer pooled = pool.tryTake();
-    return pooled != null ? pooled : ByteBuffer.allocate(HEAP_BYTES);
+    return pooled != null
+        ? pooled
+        : ByteBuffer.allocate(Math.clamp(maxOwedBytes, MIN_HEAP_BYTES, MAX_HEAP_BYTES));
   }
 
   void release(ByteBuffer buffer) {

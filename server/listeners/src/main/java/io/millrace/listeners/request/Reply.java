@@ -75,6 +75,11 @@ public sealed interface Reply {
     }
 
     @Override
+    public long heapBytes() {
+      return answer.heapBytes();
+    }
+
+    @Override
     public boolean hasMore() {
       return answer.hasMore();
     }

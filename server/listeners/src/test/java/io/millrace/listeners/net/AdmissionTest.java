@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.host.Host;
 import io.millrace.host.jdk.JdkHost;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -121,6 +122,20 @@ final class AdmissionTest {
       var _ = admission.enter("A", "10.0.0.1");
     }
     assertThat(admission.enter("A", "10.0.0.3")).isPresent();
+    assertThat(admission.enter("A", "10.0.0.2")).isEmpty();
+  }
+
+  @Test
+  void forwardedRequestsLeaveRoomForKnownNodes() {
+    Admission admission = admission(limits(ANY, ANY, ""));
+    admission.setCapacity(
+        new ConnectionCapacity(1, Long.MAX_VALUE, ANY, Set.of(), Optional.of("A")));
+    admission.noteNode("10.0.0.2");
+    for (String listener : List.of("A", "CONTROLLER", "A")) {
+      for (int i = 0; i < 100; i++) {
+        var _ = admission.enter(listener, "10.0.0.1");
+      }
+    }
     assertThat(admission.enter("A", "10.0.0.2")).isEmpty();
   }
 

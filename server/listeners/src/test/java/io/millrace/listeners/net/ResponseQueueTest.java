@@ -291,6 +291,41 @@ final class ResponseQueueTest {
   }
 
   @Test
+  void smallerResponsesCountInACrowd() throws Exception {
+    SendBuffers buffers = new SendBuffers(8 << 20);
+    buffers.large().add(new Client(), 16 << 20, new Progress(host.clock()), host.clock().nanos());
+    ResponseQueue one = new ResponseQueue(client, host, TaskKind.VIRTUAL, buffers, client::close);
+    var partitions = Collections.nCopies(100, FetchResponse.PartitionData.builder().build());
+    var topic = FetchResponse.FetchableTopicResponse.builder().partitions(partitions).build();
+    FetchResponse response = FetchResponse.builder().responses(List.of(topic)).build();
+    assertThat(one.send(SLOT, response)).isTrue();
+    assertThat(buffers.minLargeBytes()).isEqualTo(64 << 10);
+
+    buffers.shareAmong(2_048);
+    assertThat(buffers.minLargeBytes()).isEqualTo(8 << 10);
+    assertThatThrownBy(() -> one.send(SLOT, response)).hasMessage("the client is gone");
+  }
+
+  @Test
+  void waitingRepliesCountTheRequestsThatTheyKeep() throws Exception {
+    SendBuffers buffers = new SendBuffers(1 << 20);
+    ResponseQueue one = new ResponseQueue(client, host, TaskKind.VIRTUAL, buffers, client::close);
+    CountDownLatch due = new CountDownLatch(1);
+    Reply.Answer waiting =
+        () -> {
+          due.await();
+          return fetched(new Records());
+        };
+    assertThat(one.sendLater(SLOT, waiting, 5 << 20)).isTrue();
+    assertThat(one.hasRoomFor(1 << 20)).isFalse();
+    assertThat(one.hasRoomFor(1_000)).isTrue();
+
+    due.countDown();
+    one.drain();
+    assertThat(one.hasRoomFor(1 << 20)).isTrue();
+  }
+
+  @Test
   void manyConnectionsShareTheHeapOfWaitingReplies() {
     SendBuffers buffers = new SendBuffers(8 << 20);
     ResponseQueue one = new ResponseQueue(client, host, TaskKind.VIRTUAL, buffers, client::close);

@@ -13,6 +13,7 @@ import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.ProduceResponse;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class StalledClientsTest {
                   @Override
                   public Reply handle(ProduceRequest request, RequestContext context) {
                     handled++;
-                    return new Reply.Silent();
+                    return context.clientId().equals("waits") ? never(host) : new Reply.Silent();
                   }
                 }));
     var logins =
@@ -63,6 +64,14 @@ final class StalledClientsTest {
               new SocketServer(host, PausedClientTest.limits(), memory, (_, _) -> Duration.ZERO);
           server.serve("PLAINTEXT", host.net().listen(CLIENTS), logins, apis);
           server.serveNodes("CONTROLLER", host.net().listen(NODES), logins, apis);
+        });
+  }
+
+  private static Reply never(SimulatedHost host) {
+    return new Reply.Later(
+        () -> {
+          host.clock().sleep(Duration.ofDays(1));
+          return ProduceResponse.builder().build();
         });
   }
 
@@ -138,5 +147,23 @@ final class StalledClientsTest {
     IntStream.range(0, 12).forEach(_ -> send(CLIENTS, 10, Duration.ofMillis(200)));
     simulation.runFor(Duration.ofSeconds(15));
     assertThat(handled).isEqualTo(12);
+  }
+
+  @Test
+  void aRequestHoldsNoMemoryWhileItWaitsForEarlierReplies() {
+    simulation.run(
+        client,
+        "client",
+        () -> {
+          Net.Connection connection = client.net().connect(CLIENTS, Deadline.NEVER);
+          for (int i = 0; i < ResponseQueue.MAX_OWED; i++) {
+            connection.write(PausedClientTest.request(10, "waits"));
+          }
+          connection.write(PausedClientTest.request(1_000_000, "waits"));
+        });
+    simulation.runFor(Duration.ofSeconds(1));
+
+    assertThat(handled).isEqualTo(ResponseQueue.MAX_OWED + 1);
+    assertThat(memory.heldBytes()).isZero();
   }
 }
