@@ -71,6 +71,8 @@ public final class LogState implements LogView {
   /// Offsets below this one may have been assigned to records that are lost.
   private volatile long nextOffsetAfterLoss;
 
+  private volatile boolean isSkipping;
+
   /// Another cluster may have assigned the offsets below this one.
   private long reservedBelow;
 
@@ -164,9 +166,9 @@ public final class LogState implements LogView {
   @Override
   public long knownHighWatermark() {
     LongSupplier known = highWatermark;
-    return known == null
-        ? Math.max(checkpointedHighWatermark, nextOffsetAfterLoss)
-        : known.getAsLong();
+    long committed = known == null ? checkpointedHighWatermark : known.getAsLong();
+    boolean isSkipPending = isSkipping && flush.point().offset() < nextOffsetAfterLoss;
+    return known == null || isSkipPending ? Math.max(committed, nextOffsetAfterLoss) : committed;
   }
 
   @Override
@@ -396,6 +398,12 @@ public final class LogState implements LogView {
   /// The lowest offset that a new record may get.
   long nextOffsetAfterLoss() {
     return nextOffsetAfterLoss;
+  }
+
+  /// Notes that a leader skips the lost offsets. Until that batch is flushed, which a full disk can
+  /// prevent, the high watermark of a checkpoint is the only record of them.
+  void noteSkipping() {
+    isSkipping = true;
   }
 
   /// See [PartitionLog#reserveOffsets].

@@ -306,6 +306,7 @@ public final class PartitionLog {
           state.leadership().begin(leaderEpoch, isTakenOver);
           state.beginEpoch(leaderEpoch);
           long start = state.endOffset();
+          state.noteSkipping();
           LogAppends.skipTo(state, state.nextOffsetAfterLoss(), leaderEpoch, clock.wallMs());
           return start;
         });

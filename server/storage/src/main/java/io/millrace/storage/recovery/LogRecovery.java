@@ -143,6 +143,7 @@ public final class LogRecovery {
   public Opened open() throws IOException {
     if (state != null
         && state.isExact()
+        && state.offsets().highWatermark() <= state.offsets().end() // else offsets must be skipped
         && findings.journalLoss().equals(JournalLoss.NONE)
         && hasSizes(state)
         && !hasLaterFiles(state)

@@ -2,8 +2,11 @@ package io.millrace.storage.recovery;
 
 import static io.millrace.storage.Fixture.batch;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.host.Host;
 import io.millrace.storage.ConfigBuilder;
+import io.millrace.storage.FaultyDisk;
 import io.millrace.storage.Fixture;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.directory.LogDirectory;
@@ -139,9 +142,19 @@ final class OperatorsFilesTest {
       Fixture.copy(data, copy);
     }
     Files.write(Fixture.logFile(copy, 0), new byte[0]);
+    Host host = Fixture.host();
+    FaultyDisk disk = new FaultyDisk(host.disk());
+    try (LogDirectory directory =
+        LogDirectory.open(Fixture.withDisk(host, disk), copy, Fixture.OPTIONS)) {
+      PartitionLog log = Fixture.openLog(directory, cached);
+      log.setHighWatermark(() -> 0);
+      disk.isFull = true;
+      assertThatThrownBy(() -> log.beginLeading(1, false)).isInstanceOf(IOException.class);
+      disk.isFull = false;
+    }
     try (LogDirectory directory = Fixture.open(copy)) {
       PartitionLog log = Fixture.openLog(directory, cached);
-      log.beginLeading(1, false);
+      log.beginLeading(2, false);
       assertThat(log.logEndOffset()).isGreaterThan(LogRecovery.MAX_SINCE_CHECKPOINT);
     }
   }
