@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// small read or two. Tail reads need no such search: the end of a segment and the flushed point
 /// are known, and the last few results are cached.
 public final class LogReader {
-  private static final int UNVERIFIED_BATCH_BYTES = 1 << 20;
-
   private static final int HEADER_CHUNK = 2 << 10;
   private static final int REMEMBERED = 4;
 
@@ -340,7 +338,7 @@ public final class LogReader {
     }
   }
 
-  /// The whole batch at a position; null at the end of the segment.
+  /// The whole batch at a position, verified; null at the end of the segment.
   public static @Nullable ByteBuffer batchAt(Segment segment, int position) throws IOException {
     if (position >= segment.sizeInBytes()) {
       return null;
@@ -355,9 +353,8 @@ public final class LogReader {
         throw new IOException("no batch at position " + position + " of " + segment);
       }
       int size = (int) BatchHeader.sizeInBytes(header, 0);
-      // A damaged length may exceed the heap.
-      if (size > UNVERIFIED_BATCH_BYTES
-          && !new SegmentScanner(file, segment.sizeInBytes()).isIntact(position, size)) {
+      // Before the allocation, because a damaged length may exceed the heap.
+      if (!new SegmentScanner(file, segment.sizeInBytes()).isIntact(position, size)) {
         throw new DamagedBatchException(segment, position);
       }
       ByteBuffer batch = ByteBuffer.allocate(size);

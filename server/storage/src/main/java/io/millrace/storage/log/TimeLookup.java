@@ -178,9 +178,14 @@ public final class TimeLookup {
     }
     long offset = newest.offsetOfMaxTimestamp();
     long timestamp = newest.maxTimestamp();
-    ByteBuffer batch = LogReader.batchAt(newest, reader.positionOf(newest, offset, null));
-    return batch == null
-        ? Optional.empty()
-        : Optional.ofNullable(firstIn(batch, timestamp, 0, tasks));
+    try {
+      ByteBuffer batch = LogReader.batchAt(newest, reader.positionOf(newest, offset, null));
+      return batch == null
+          ? Optional.empty()
+          : Optional.ofNullable(firstIn(batch, timestamp, 0, tasks));
+    } catch (DamagedBatchException e) {
+      onUnreadable.accept(e.segmentOffset());
+      throw e;
+    }
   }
 }

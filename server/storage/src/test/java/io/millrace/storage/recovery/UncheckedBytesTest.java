@@ -182,6 +182,15 @@ final class UncheckedBytesTest {
   }
 
   @Test
+  void theLargestTimestampIsNotTakenFromADamagedBatch() throws IOException {
+    flip(Fixture.logFile(data, BATCHES), 29, 0);
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      assertThatThrownBy(log::offsetOfMaxTimestamp).isInstanceOf(DamagedBatchException.class);
+    }
+  }
+
+  @Test
   void aDamagedCompactedOffsetCountsAsUnknown() throws IOException {
     Disk disk = Fixture.host().disk();
     CompactedOffset.write(disk, data, 26);
