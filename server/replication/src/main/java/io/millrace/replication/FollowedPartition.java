@@ -366,8 +366,13 @@ public final class FollowedPartition implements HostedPartition {
     if (answer.lostOffset() < 0 || from >= start || keptBelow >= start) {
       return;
     }
-    Optional<Path> kept =
-        from < log.logEndOffset() ? log.reshaping().keepBelow(start) : Optional.empty();
+    // A deletion may have ended at a gap that this log has too.
+    long to = Math.min(start, log.logEndOffset());
+    boolean hasCopies =
+        from < to
+            && log.damage().lostOffsetsForFollower().stream()
+                .noneMatch(range -> range.from() <= from && to <= range.to());
+    Optional<Path> kept = hasCopies ? log.reshaping().keepBelow(start) : Optional.empty();
     keptBelow = start;
     unlisted = new OffsetRange(from, start);
     if (kept.isPresent()) {
@@ -375,7 +380,7 @@ public final class FollowedPartition implements HostedPartition {
           "{} has offsets {} to {}, which its leader, broker {}, has lost. They are no longer served, and are kept in {}. To restore them, see docs/durability.md#damaged-data",
           name(),
           from,
-          Math.min(start, log.logEndOffset()) - 1,
+          to - 1,
           leader,
           kept.get());
     }

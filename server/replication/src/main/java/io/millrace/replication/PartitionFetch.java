@@ -415,7 +415,13 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     }
     boolean isBehind =
         session.reader().isReplica() && position.fetchOffset() < offsets.highWatermark();
-    List<OffsetRange> lost = isBehind ? current.log().damage().lostOffsetsForFollower() : List.of();
+    // The batch that skips a lost end begins a leader epoch, and may not be committed yet.
+    boolean mayCrossLoss =
+        isBehind
+            || (session.reader().isReplica()
+                && position.lastFetchedEpoch() < current.leaderEpoch());
+    List<OffsetRange> lost =
+        mayCrossLoss ? current.log().damage().lostOffsetsForFollower() : List.of();
     if (isBehind && offsets.lost() < 0) {
       offsets =
           offsets.withLost(LeaderGaps.lostOffset(current.log(), lost, position.fetchOffset()));
