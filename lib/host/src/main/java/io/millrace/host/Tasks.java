@@ -41,6 +41,11 @@ public interface Tasks {
     return Integer.MAX_VALUE;
   }
 
+  /// The part of [#maxThreads] that a node does not need for itself, even during an election.
+  default int spareThreads() {
+    return Integer.MAX_VALUE;
+  }
+
   /// Reports how many tasks are blocked on a hung disk. A virtual thread pins its carrier thread
   /// during such a call, so a few of them would stall all others. The host adds carriers while
   /// `count` is above zero.

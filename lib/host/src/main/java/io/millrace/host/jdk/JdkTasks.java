@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Starts tasks on virtual and platform threads.
 final class JdkTasks implements Tasks {
+  /// An idle voter has about 55 threads of its own, and an election takes more.
+  private static final int SPARE_THREADS = Math.max(0, ThreadLimit.OF_PROCESS - 80);
+
   private static final int MAX_BULK_THREADS = 128;
   private static final int SMALL_BYTES = 16 << 10;
   private static final int MEDIUM_BYTES = 128 << 10;
@@ -27,7 +30,8 @@ final class JdkTasks implements Tasks {
     static final Executor THREADS =
         new ThreadPoolExecutor(
             0,
-            Math.clamp(ThreadLimit.OF_PROCESS / 8, 1, MAX_BULK_THREADS),
+            Math.clamp(
+                Math.min(ThreadLimit.OF_PROCESS / 8, SPARE_THREADS / 4), 1, MAX_BULK_THREADS),
             30,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
@@ -102,6 +106,11 @@ final class JdkTasks implements Tasks {
   @Override
   public int maxThreads() {
     return ThreadLimit.OF_PROCESS;
+  }
+
+  @Override
+  public int spareThreads() {
+    return SPARE_THREADS;
   }
 
   @Override
