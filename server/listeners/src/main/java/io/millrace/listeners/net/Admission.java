@@ -120,6 +120,9 @@ final class Admission {
               + total
               + ", which is all that the direct memory allows (--heap, or -XX:MaxDirectMemorySize)");
     }
+    if (count - allowance >= limits.max() && !limits.exempt().contains(listener)) {
+      return Optional.of("there are " + count + " (max.connections)");
+    }
     return Optional.empty();
   }
 
@@ -129,9 +132,6 @@ final class Admission {
     Optional<String> shortage = shortage(listener, allowance(listener, address));
     if (shortage.isPresent()) {
       return shortage;
-    }
-    if (count >= limits.max() && !limits.exempt().contains(listener)) {
-      return Optional.of("there are " + count + " (max.connections)");
     }
     int ofListener = countByListener.getOrDefault(listener, 0);
     if (ofListener >= limits.maxByListener().getOrDefault(listener, Integer.MAX_VALUE)) {
@@ -151,6 +151,11 @@ final class Admission {
     countByListener.put(listener, ofListener + 1);
     countByAddress.put(address, ofAddress + 1);
     return Optional.empty();
+  }
+
+  /// Whether the places beyond the capacity are taken, too.
+  boolean isReserveTaken(String listener, String address) {
+    return shortage(listener, allowance(listener, address)).isPresent();
   }
 
   private int allowance(String listener, String address) {

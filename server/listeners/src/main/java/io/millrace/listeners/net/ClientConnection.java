@@ -212,6 +212,11 @@ public final class ClientConnection {
     shortage = reason;
   }
 
+  /// Whether it is beyond the capacity, and has had `nanos` to show that it is a node's.
+  boolean isOnProbationFor(long now, long nanos) {
+    return shortage != null && now - openedNanos >= nanos;
+  }
+
   private boolean isAdmitted(ByteBuffer frame) {
     String reason = shortage;
     if (reason == null) {
@@ -442,7 +447,7 @@ public final class ClientConnection {
   /// long a request, or a response without records, may stall midway.
   Optional<String> overdue(long now, long maxIdleNanos, long stallNanos) {
     String reason = shortage;
-    if (reason != null && now - openedNanos > PROBATION.toNanos()) {
+    if (reason != null && isOnProbationFor(now, PROBATION.toNanos())) {
       return Optional.of(reason);
     }
     if (frames.isStalled(now, stallNanos)) {

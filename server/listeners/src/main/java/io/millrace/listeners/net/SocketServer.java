@@ -11,13 +11,18 @@ import io.millrace.listeners.login.Principal;
 import io.millrace.listeners.request.ApiRegistry;
 import io.millrace.listeners.request.Notices;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -41,6 +46,10 @@ public final class SocketServer {
   /// of a request. With more connections, each is less busy and threads would cost memory.
   private static final int DEDICATED_CONNECTIONS = 32;
 
+  /// The time that a connection beyond the capacity has for its TLS handshake and first request,
+  /// even if others wait for its place.
+  private static final Duration MIN_PROBATION = Duration.ofMillis(250);
+
   private final Host host;
   private final ConnectionLimits limits;
   private final ConnectionThrottle throttle;
@@ -58,6 +67,14 @@ public final class SocketServer {
 
   @GuardedBy("lock")
   private final Map<ClientConnection, Served> connections = new LinkedHashMap<>();
+
+  /// The connections that began beyond the capacity, the oldest first.
+  @GuardedBy("lock")
+  private final Set<ClientConnection> candidates = new LinkedHashSet<>();
+
+  /// Those that have lost their places, until their tasks end.
+  @GuardedBy("lock")
+  private final Set<ClientConnection> displaced = new HashSet<>();
 
   /// Notified of the number of connections whenever it changes.
   private volatile IntConsumer onCount = _ -> {};
@@ -278,6 +295,11 @@ public final class SocketServer {
     lock.lock();
     try {
       Optional<String> shortage = admission.shortage(name);
+      if (shortage.isPresent() && entrance.peers() == Peers.IN_PROCESS) {
+        throw new ConnectException("the broker takes no more connections: " + shortage.get());
+      } else if (shortage.isPresent() && admission.isReserveTaken(name, socket.remote().host())) {
+        displaceCandidate(name);
+      }
       refusal =
           stop.isGiven()
               ? Optional.of("the broker stops")
@@ -301,13 +323,37 @@ public final class SocketServer {
     }
   }
 
+  /// Closes the oldest connection that may still turn out to be a node's. Clients that are slow to
+  /// send their first request would otherwise keep followers out.
+  @GuardedBy("lock")
+  private void displaceCandidate(String listener) {
+    long now = host.clock().nanos();
+    candidates.removeIf(each -> !each.isOnProbationFor(now, 0));
+    for (ClientConnection each : candidates) {
+      if (each.isOnProbationFor(now, MIN_PROBATION.toNanos())
+          && Objects.requireNonNull(connections.get(each)).listener().equals(listener)) {
+        candidates.remove(each);
+        displaced.add(each);
+        admission.leave(listener, each.remote().host());
+        each.close();
+        shared
+            .notices()
+            .log(
+                listener + " " + each.remote().host(),
+                "Closed the connection from %s: the broker is at its limit, and it has sent no request"
+                    .formatted(each.remote()));
+        return;
+      }
+    }
+  }
+
   @GuardedBy("lock")
   private void serve(Net.Connection socket, ListenerContext entrance, Optional<String> shortage) {
     String name = entrance.name();
     TaskKind kind =
         entrance.peers() != Peers.IN_PROCESS
                 && connections.size()
-                    < Math.min(DEDICATED_CONNECTIONS, host.tasks().maxThreads() / 16)
+                    < Math.min(DEDICATED_CONNECTIONS, host.tasks().spareThreads() / 16)
             ? TaskKind.DEDICATED
             : TaskKind.VIRTUAL;
     ClientConnection connection =
@@ -339,6 +385,9 @@ public final class SocketServer {
                 "requests of " + socket.remote(),
                 () -> serveUntilClosed(connection, name));
     connections.put(connection, new Served(name, task));
+    if (connection.isOnProbationFor(host.clock().nanos(), 0)) {
+      candidates.add(connection);
+    }
     noteCount();
   }
 
@@ -350,8 +399,11 @@ public final class SocketServer {
       lock.lock();
       try {
         connections.remove(connection);
+        candidates.remove(connection);
         noteCount();
-        admission.leave(name, connection.remote().host());
+        if (!displaced.remove(connection)) {
+          admission.leave(name, connection.remote().host());
+        }
       } finally {
         lock.unlock();
       }

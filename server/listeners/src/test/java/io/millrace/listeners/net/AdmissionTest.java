@@ -140,6 +140,17 @@ final class AdmissionTest {
   }
 
   @Test
+  void maxConnectionsLeavesTheReserveToo() {
+    Admission admission = admission(limits(1, ANY, ""));
+    admission.setCapacity(
+        new ConnectionCapacity(ANY, Long.MAX_VALUE, ANY, Set.of(), Optional.of("A")));
+    assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
+    assertThat(admission.shortage("A")).contains("there are 1 (max.connections)");
+    assertThat(admission.enter("B", "10.0.0.1")).isPresent();
+    assertThat(admission.enter("A", "10.0.0.2")).isEmpty();
+  }
+
+  @Test
   void brokersWithTlsLeaveRoomForAQuorumWithout() {
     Admission admission = admission(limits(ANY, ANY, ""));
     admission.setCapacity(

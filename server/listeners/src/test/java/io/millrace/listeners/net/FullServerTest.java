@@ -76,6 +76,23 @@ final class FullServerTest {
 
       assertThat(served.clientIds()).containsExactlyInAnyOrder("first", "node-2");
       assertThat(server.connectionCounts()).containsEntry("A", 2);
+
+      simulation.run(
+          client,
+          "crowd",
+          () -> {
+            for (int i = 0; i < 100; i++) {
+              var _ = client.net().connect(ADDRESS, Deadline.NEVER);
+            }
+            client.clock().sleep(Duration.ofMillis(500));
+            client
+                .net()
+                .connect(ADDRESS, Deadline.NEVER)
+                .write(PausedClientTest.request(10, "node-3"));
+          });
+      simulation.runFor(Duration.ofSeconds(5));
+      assertThat(served.clientIds()).as("a node displaces a silent client").contains("node-3");
+      assertThat(server.connectionCounts()).containsEntry("A", 3);
     }
   }
 
