@@ -306,9 +306,10 @@ class DamagedReplicaTest {
       Node damaged = test.leader();
       List<Node> others = test.followers();
       for (Node other : others) {
+        // Not after the stop: without a quorum, a new producer may get no id.
+        test.write();
         other.stop();
         test.await(() -> !other.host().isUp() && !test.partition().isr().contains(other.id()));
-        test.write();
       }
       damaged.stop();
       test.await(() -> !damaged.host().isUp());

@@ -143,7 +143,6 @@ public final class LogRecovery {
   public Opened open() throws IOException {
     if (state != null
         && state.isExact()
-        && state.offsets().highWatermark() <= state.offsets().end() // else offsets must be skipped
         && findings.journalLoss().equals(JournalLoss.NONE)
         && hasSizes(state)
         && !hasLaterFiles(state)
@@ -248,6 +247,10 @@ public final class LogRecovery {
   private Opened openClean(CheckpointedLog exact) throws IOException {
     findings.add(RecoveryCase.CLEAN);
     segments.openClosed(exact);
+    if (exact.offsets().highWatermark() > segments.endOffset()) {
+      // Lost offsets have not been skipped yet.
+      findings.reserve(segments.endOffset(), exact.offsets().highWatermark());
+    }
     ProducerStates states = new ProducerStates(maxProducers);
     if (exact.hasProducers()
         && !ProducerSnapshot.read(disk, directory, segments.endOffset(), states, nowMs)) {
