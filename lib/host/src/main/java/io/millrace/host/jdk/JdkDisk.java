@@ -234,11 +234,12 @@ final class JdkDisk implements Disk {
     // One system call each. A FileStore reads the list of all mounts first.
     java.io.File file = path.toFile();
     long total = file.getTotalSpace();
-    if (total == 0) {
+    long usable = file.getUsableSpace();
+    if (total == 0 || usable == 0) { // which may mean that the call has failed
       FileStore store = Files.getFileStore(path);
       return new Space(store.getUsableSpace(), store.getTotalSpace());
     }
-    return new Space(file.getUsableSpace(), total);
+    return new Space(usable, total);
   }
 
   @Override
