@@ -68,7 +68,7 @@ public record Budgets(
   /// @param maxOpenFiles `log.max.open.files`
   public record Descriptors(int shared, int maxOpenFiles) {
     static Descriptors of(Config config, int limit) {
-      int shared = Math.max(limit / 4, limit - Math.clamp(limit / 8, 160, 4096));
+      int shared = Math.max(limit / 4, limit - Math.clamp(limit / 8, 224, 4096));
       return new Descriptors(shared, config.find(BrokerKeys.LOG_MAX_OPEN_FILES).orElse(shared));
     }
 
