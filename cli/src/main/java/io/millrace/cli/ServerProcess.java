@@ -74,6 +74,7 @@ final class ServerProcess {
 
   /// Runs a server until a signal ends the process. Returns only if it could not be started.
   static int run(ServerOptions options) {
+    JdkHost.limitCarriers();
     // A restarted pod has a new address, and the JVM would keep the old one for 30 s.
     Security.setProperty(
         "networkaddress.cache.ttl", System.getProperty("sun.net.inetaddr.ttl", "2"));

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 final class Carriers {
   private static final String SCHEDULER = "jdk.management.VirtualThreadSchedulerMXBean";
 
+  private static final String MAX_CARRIERS = "jdk.virtualThreadScheduler.maxPoolSize";
+
   /// The JDK allows 256 carriers by default.
   private static final int MAX_EXTRA = 128;
 
@@ -33,11 +35,24 @@ final class Carriers {
 
   private Carriers() {}
 
+  private static int spares() {
+    return Math.min(MAX_SPARES, ThreadLimit.OF_PROCESS / 8);
+  }
+
+  /// Under a tight limit, keeps the JDK from adding a carrier for every virtual thread that waits
+  /// for a disk. It has an effect only before the first virtual thread.
+  static void limit() {
+    if (ThreadLimit.isTight() && System.getProperty(MAX_CARRIERS) == null) {
+      int most = Runtime.getRuntime().availableProcessors() + spares();
+      System.setProperty(MAX_CARRIERS, Integer.toString(most));
+    }
+  }
+
   /// Starts all carriers now, and spares for the JDK to use during an fsync. If it cannot create
   /// one later, its scheduler may lose a task. They stay as long as a virtual thread runs twice a
   /// minute.
   static synchronized void reserve() throws InterruptedException {
-    int spares = Math.min(MAX_SPARES, ThreadLimit.OF_PROCESS / 8);
+    int spares = spares();
     int before = extra;
     setExtra(before + spares);
     int count = usual + spares;
@@ -72,7 +87,11 @@ final class Carriers {
         usual = (int) type.getMethod("getParallelism").invoke(scheduler);
       }
       type.getMethod("setParallelism", int.class)
-          .invoke(scheduler, usual + Math.min(count, MAX_EXTRA));
+          .invoke(
+              scheduler,
+              Math.min(
+                  usual + Math.min(count, MAX_EXTRA),
+                  Integer.getInteger(MAX_CARRIERS, Integer.MAX_VALUE)));
     } catch (ReflectiveOperationException e) {
       System.getLogger(Carriers.class.getName())
           .log(System.Logger.Level.DEBUG, "The number of carrier threads cannot be changed", e);

@@ -77,4 +77,10 @@ public final class JdkHost implements Host {
   public Stores stores() {
     return new JdkStores(this, tasks.failureHandler());
   }
+
+  /// Keeps the carriers of virtual threads within a tight limit of threads. A server calls this
+  /// before it starts any task.
+  public static void limitCarriers() {
+    Carriers.limit();
+  }
 }

@@ -68,11 +68,16 @@ final class JdkTasks implements Tasks {
     return startWhenPossible(true, name, body);
   }
 
-  /// At the thread limit a dedicated task becomes a virtual thread. That fails too if it needs a
+  /// Near the thread limit a dedicated task becomes a virtual thread. That fails too if it needs a
   /// new carrier, and then the caller waits: it may be in the middle of a change.
   private Task startWhenPossible(boolean isDedicated, String name, Body body) {
     while (true) {
-      Task task = isDedicated ? tryStart(Thread.ofPlatform().daemon(), name, body) : null;
+      boolean isShort = isDedicated && !areAllDedicated && ThreadLimit.isNear();
+      if (isShort) {
+        reportShortage(name);
+      }
+      Task task =
+          isDedicated && !isShort ? tryStart(Thread.ofPlatform().daemon(), name, body) : null;
       task = task != null ? task : tryStart(Thread.ofVirtual(), name, body);
       if (task != null) {
         return task;
@@ -136,6 +141,11 @@ final class JdkTasks implements Tasks {
     if (task.tryStart()) {
       return task;
     }
+    reportShortage(name);
+    return null;
+  }
+
+  private void reportShortage(String name) {
     if (System.nanoTime() - nextWarning >= 0) {
       nextWarning = System.nanoTime() + REMINDER_NANOS;
       failureHandler.shortage(
@@ -143,6 +153,5 @@ final class JdkTasks implements Tasks {
               + name
               + "', which shares one or waits. If this persists, raise the limit of threads (pids.max, TasksMax or ulimit -u)");
     }
-    return null;
   }
 }

@@ -10,7 +10,28 @@ import java.util.List;
 final class ThreadLimit {
   static final int OF_PROCESS = read(Path.of("/"));
 
+  /// Left for libraries, which cannot share a thread: the quorum starts several at an election.
+  private static final int RESERVE = 10;
+
+  /// Above this limit, the shares of connections and lanes keep the process far from it.
+  private static final int TIGHT = 256;
+
   private ThreadLimit() {}
+
+  static boolean isTight() {
+    return OF_PROCESS <= TIGHT;
+  }
+
+  /// Whether another platform thread would come from the reserve.
+  static boolean isNear() {
+    return isTight() && isNear(Path.of("/"), OF_PROCESS);
+  }
+
+  static boolean isNear(Path root, int limit) {
+    return lines(root.resolve("proc/self/status")).stream()
+        .filter(line -> line.startsWith("Threads:"))
+        .anyMatch(line -> parse(line.substring("Threads:".length())) >= limit - RESERVE);
+  }
 
   static int read(Path root) {
     int limit = Integer.MAX_VALUE;

@@ -24,4 +24,12 @@ final class ThreadLimitTest {
     Files.writeString(group.resolveSibling("pids.max"), "200\n");
     assertThat(ThreadLimit.read(root)).isEqualTo(200);
   }
+
+  @Test
+  void theLastThreadsAreAReserve(@TempDir Path root) throws IOException {
+    Path process = Files.createDirectories(root.resolve("proc/self"));
+    Files.writeString(process.resolve("status"), "Name:\tjava\nThreads:\t75\n");
+    assertThat(ThreadLimit.isNear(root, 85)).isTrue();
+    assertThat(ThreadLimit.isNear(root, 86)).isFalse();
+  }
 }
