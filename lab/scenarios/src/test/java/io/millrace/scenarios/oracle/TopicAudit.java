@@ -1,6 +1,5 @@
 package io.millrace.scenarios.oracle;
 
-import java.util.function.Predicate;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.Uuid;
 import java.util.HashMap;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Judges the committed records of one topic, as a cluster serves them:
 ///
@@ -185,7 +185,8 @@ public final class TopicAudit {
 
   /// The documented rule that may have removed a record.
   Optional<Excuse> removal(Entry entry) {
-    return ownRemoval(entry, 0).or(() -> replacement(entry, each -> ownRemoval(each, entry.offset + 1).isPresent()));
+    return ownRemoval(entry, 0)
+        .or(() -> replacement(entry, each -> ownRemoval(each, entry.offset + 1).isPresent()));
   }
 
   /// @param minOffset the lowest offset that the record may have, if its offset is unknown
@@ -226,9 +227,7 @@ public final class TopicAudit {
     }
     return topic
             .successors(entry)
-            .anyMatch(
-                each ->
-                    mayBeRemoved.test(each) || topic.loss(each).isPresent())
+            .anyMatch(each -> mayBeRemoved.test(each) || topic.loss(each).isPresent())
         ? Optional.of(Excuse.REMOVED_SUCCESSOR)
         : Optional.empty();
   }

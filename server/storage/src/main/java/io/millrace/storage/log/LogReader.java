@@ -229,7 +229,8 @@ public final class LogReader {
     ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
     file.read(header, entry.position());
     if (header.hasRemaining() || BatchHeader.lastOffset(header, 0) != entry.lastOffset()) {
-      throw new CorruptIndexException(segment, "the index points to a wrong batch of " + segment);
+      throw new CorruptIndexException(
+          segment.baseOffset(), "the index points to a wrong batch of " + segment);
     }
     return BatchHeader.baseOffset(header, 0);
   }
@@ -271,7 +272,8 @@ public final class LogReader {
     OffsetIndex.Entry entry = index.floorOffset(offset);
     if (!entry.isNone() && (entry.position() < 0 || entry.position() >= size)) {
       throw new CorruptIndexException(
-          segment, "the index points to position " + entry.position() + ", outside of " + segment);
+          segment.baseOffset(),
+          "the index points to position " + entry.position() + ", outside of " + segment);
     }
     Disk.File file = segment.file().acquire();
     try {
@@ -299,11 +301,12 @@ public final class LogReader {
       if (at + BatchHeader.SIZE > chunk.limit()
           || !BatchHeader.isPlausible(chunk, at, segment.baseOffset())) {
         throw new CorruptIndexException(
-            segment, "no batch at position " + position + " of " + segment);
+            segment.baseOffset(), "no batch at position " + position + " of " + segment);
       }
       long lastOffset = BatchHeader.lastOffset(chunk, at);
       if (position == entry.position() && !entry.isNone() && lastOffset != entry.lastOffset()) {
-        throw new CorruptIndexException(segment, "the index points to a wrong batch of " + segment);
+        throw new CorruptIndexException(
+            segment.baseOffset(), "the index points to a wrong batch of " + segment);
       }
       if (lastOffset >= offset) {
         if (BatchHeader.baseOffset(chunk, at) > offset) {

@@ -96,7 +96,7 @@ public final class TimeLookup {
     }
     if (header.hasRemaining() || BatchHeader.maxTimestamp(header, 0) != entry.timestamp()) {
       throw new CorruptIndexException(
-          segment, "the time index points to a wrong batch of " + segment);
+          segment.baseOffset(), "the time index points to a wrong batch of " + segment);
     }
   }
 
@@ -125,7 +125,8 @@ public final class TimeLookup {
                 return !isFound[0];
               });
       if (stop < size && !isFound[0]) {
-        throw new CorruptIndexException(segment, "no batch at position " + stop + " of " + segment);
+        throw new CorruptIndexException(
+            segment.baseOffset(), "no batch at position " + stop + " of " + segment);
       }
       // A damaged header may have had a later timestamp.
       int valid = scanner.scan(position, end[0], segment.baseOffset(), true, (_, _, _, _) -> true);

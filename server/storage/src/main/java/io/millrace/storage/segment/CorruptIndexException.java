@@ -10,9 +10,9 @@ public final class CorruptIndexException extends IOException {
 
   private final long segmentOffset;
 
-  public CorruptIndexException(Segment segment, String message) {
+  public CorruptIndexException(long segmentOffset, String message) {
     super(message);
-    this.segmentOffset = segment.baseOffset();
+    this.segmentOffset = segmentOffset;
   }
 
   /// @param problem continues a sentence that begins with the path

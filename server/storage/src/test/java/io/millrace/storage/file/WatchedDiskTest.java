@@ -11,6 +11,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -21,14 +22,15 @@ import org.junit.jupiter.api.Test;
 final class WatchedDiskTest {
   private final Set<String> counted = new TreeSet<>();
   private final Set<String> uncounted = new TreeSet<>();
-  private WatchedDisk watched;
+  private final List<PendingCalls> all = new ArrayList<>();
 
   /// A call that is not counted can hang without being noticed.
   @Test
   void everyCallIsCountedWhileItIsPending() {
     try (Simulation simulation = new Simulation(1)) {
       SimulatedHost host = simulation.host("node");
-      watched = new WatchedDisk(slow(Disk.class), host.tasks());
+      WatchedDisk watched = new WatchedDisk(slow(Disk.class), host.tasks());
+      all.addAll(List.of(watched.forces(), watched.others()));
       simulation.run(
           host,
           "calls",
@@ -57,7 +59,6 @@ final class WatchedDiskTest {
   private <T> T slow(Class<T> type) {
     InvocationHandler handler =
         (_, method, _) -> {
-          List<PendingCalls> all = List.of(watched.forces(), watched.others());
           all.forEach(PendingCalls::tick);
           all.forEach(PendingCalls::tick);
           boolean isCounted = all.stream().anyMatch(calls -> calls.slowCount() > 0);
