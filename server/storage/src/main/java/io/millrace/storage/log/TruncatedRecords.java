@@ -5,6 +5,7 @@ import io.millrace.host.Host;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.segment.Deletions;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
@@ -140,15 +141,17 @@ public final class TruncatedRecords {
     return kept;
   }
 
-  private static int copy(Segment segment, int from, Disk.File target, long at) throws IOException {
+  private int copy(Segment segment, int from, Disk.File target, long at) throws IOException {
     int bytes = segment.sizeInBytes() - from;
     ByteBuffer buffer = ByteBuffer.allocate(Math.min(COPY_BYTES, bytes));
     Disk.File source = segment.file().acquire();
     try {
+      // An unreadable sector is often the reason for the truncation, and must not prevent it.
+      Disk.File readable = PartlyReadableFile.of(disk, source, segment.file().path());
       int copied = 0;
       while (copied < bytes) {
         buffer.clear().limit(Math.min(buffer.capacity(), bytes - copied));
-        int count = source.read(buffer, from + copied);
+        int count = readable.read(buffer, from + copied);
         if (count <= 0) {
           break; // the file is damaged and ends early
         }
