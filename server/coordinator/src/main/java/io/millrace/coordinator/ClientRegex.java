@@ -32,6 +32,11 @@ public final class ClientRegex {
     return Pattern.compile(regex);
   }
 
+  /// Estimates the number of instructions of an expression, without compiling it.
+  public static long instructions(String regex) {
+    return Math.min(size(regex), MAX_SIZE);
+  }
+
   /// Returns an upper bound for the expression's size with repetitions expanded. Counting stops
   /// beyond the limit.
   private static long size(String regex) {

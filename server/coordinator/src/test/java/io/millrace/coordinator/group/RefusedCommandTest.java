@@ -10,6 +10,7 @@ import io.millrace.coordinator.group.classic.ClassicShard;
 import io.millrace.coordinator.group.classic.ClassicTimeout;
 import io.millrace.coordinator.group.consumer.ConsumerShard;
 import io.millrace.coordinator.group.consumer.ConsumerTimeout;
+import io.millrace.coordinator.group.consumer.TopicSearch;
 import io.millrace.coordinator.group.context.Caller;
 import io.millrace.coordinator.group.context.GroupPart;
 import io.millrace.coordinator.group.context.Rebalances.Cause;
@@ -390,6 +391,8 @@ class RefusedCommandTest {
           return consumer(new ConsumerTimeout.NextAssignment("consumers")).in(s);
         });
     example(ConsumerTimeout.Computed.class, s -> s.shard.computed());
+    TopicSearch search = new TopicSearch("consumers", "t.*", 0, List.of(), 0, List.of());
+    example(ConsumerTimeout.Searched.class, consumer(new ConsumerTimeout.Searched(search, search)));
     example(OffsetTimeout.Expiry.class, offset(new OffsetTimeout.Expiry("")));
     example(OffsetTimeout.DeletedTopics.class, offset(new OffsetTimeout.DeletedTopics()));
     example(OffsetTimeout.Moves.class, offset(new OffsetTimeout.Moves("", null)));

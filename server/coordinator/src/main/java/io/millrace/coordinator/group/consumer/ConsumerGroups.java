@@ -18,6 +18,7 @@ import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.membership.MemberState;
 import io.millrace.coordinator.group.membership.TargetAssignments;
 import io.millrace.coordinator.group.record.ConsumerGroupMemberMetadataKey;
+import io.millrace.coordinator.group.record.ConsumerGroupRegularExpressionKey;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.protocol.message.ConsumerGroupDescribeResponse.DescribedGroup;
 import io.millrace.protocol.message.ConsumerGroupHeartbeatRequest;
@@ -43,6 +44,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
   private final ConsumerSettings settings;
   private final ConsumerTimers timers;
   private final TargetAssignments<ConsumerGroup, Assignment> targets;
+  private final TopicSearches searches;
   private final ConsumerRebalance rebalance;
   private final ConsumerLeave leaving;
   private final ClassicProtocolMembers classicMembers;
@@ -54,7 +56,8 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
     this.timers = new ConsumerTimers(context.timeouts(), settings);
     this.targets =
         new TargetAssignments<>(context, new ConsumerAssignments(context, settings, timers));
-    this.rebalance = new ConsumerRebalance(context, settings, timers, targets);
+    this.searches = new TopicSearches(context);
+    this.rebalance = new ConsumerRebalance(context, settings, timers, targets, searches);
     this.leaving = new ConsumerLeave(rebalance, timers, changes);
     this.classicMembers =
         new ClassicProtocolMembers(context, settings, timers, rebalance, targets, leaving, changes);
@@ -70,9 +73,13 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
     if (group != null && record.key() instanceof ConsumerGroupMemberMetadataKey member) {
       forgetTimers(group, next, member.memberId());
     }
+    if (record.key() instanceof ConsumerGroupRegularExpressionKey regex && record.value() == null) {
+      searches.forget(groupId, regex.regularExpression());
+    }
     if (next == null) {
       context.groups().remove(groupId);
       rebalance.forget(groupId);
+      searches.forget(groupId);
     } else {
       context.groups().put(next);
     }
@@ -130,7 +137,10 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
   public Decision<Void> onTimeout(ConsumerTimeout timeout, Now now) {
     ConsumerGroup group = find(timeout.groupId());
     if (group == null) {
-      return Decision.none();
+      // The searches of other groups wait for their turn.
+      return timeout instanceof ConsumerTimeout.Searched slice
+          ? searches.take(slice)
+          : Decision.none();
     }
     return switch (timeout) {
       case ConsumerTimeout.Member(_, String memberId, Reason failure) ->
@@ -146,6 +156,7 @@ public final class ConsumerGroups implements GroupPart<ConsumerTimeout> {
             : Decision.none();
       }
       case ConsumerTimeout.NextAssignment _ -> assign(group, now);
+      case ConsumerTimeout.Searched slice -> searches.take(slice);
       case ConsumerTimeout.Computed computed -> {
         GroupDraft<ConsumerGroup> draft = new GroupDraft<>(group);
         targets.take(draft, computed.computation(), computed.targets(), now);

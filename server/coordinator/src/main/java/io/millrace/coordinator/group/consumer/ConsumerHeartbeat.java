@@ -239,12 +239,13 @@ final class ConsumerHeartbeat {
   }
 
   /// The interval until the member's next heartbeat: short if it waits for other members'
-  /// partitions or for a target assignment. Kafka always uses the full interval.
+  /// partitions, for a target assignment, or for its topics. Kafka always uses the full interval.
   private int intervalMs(ConsumerGroup group, ConsumerMember member) {
     int intervalMs = settings.heartbeatIntervalMs(group.id());
     boolean waits =
         member.current().state() == MemberState.UNRELEASED_PARTITIONS
-            || group.target().epoch() < group.epoch();
+            || group.target().epoch() < group.epoch()
+            || TopicRegexes.isPending(group, member.regex());
     return waits ? Math.min(intervalMs, WAITING_INTERVAL_MS) : intervalMs;
   }
 

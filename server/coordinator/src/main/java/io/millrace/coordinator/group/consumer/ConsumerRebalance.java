@@ -39,12 +39,13 @@ final class ConsumerRebalance {
       GroupContext<ConsumerTimeout> context,
       ConsumerSettings settings,
       ConsumerTimers timers,
-      TargetAssignments<ConsumerGroup, Assignment> targets) {
+      TargetAssignments<ConsumerGroup, Assignment> targets,
+      TopicSearches searches) {
     this.context = context;
     this.settings = settings;
     this.timers = timers;
     this.targets = targets;
-    this.regexes = new TopicRegexes(context, settings);
+    this.regexes = new TopicRegexes(context, settings, searches);
   }
 
   void begin() {

@@ -23,6 +23,14 @@ public sealed interface ConsumerTimeout {
   /// A deferred target assignment is due.
   record NextAssignment(String groupId) implements ConsumerTimeout {}
 
+  /// A task has run a slice of a search.
+  record Searched(TopicSearch before, TopicSearch after) implements ConsumerTimeout {
+    @Override
+    public String groupId() {
+      return before.groupId();
+    }
+  }
+
   /// A task has computed a target assignment.
   ///
   /// @param targets of the members that the group had when the computation began

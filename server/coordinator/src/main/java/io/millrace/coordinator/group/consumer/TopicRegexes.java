@@ -1,15 +1,13 @@
 package io.millrace.coordinator.group.consumer;
 
-import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.millrace.coordinator.ClientRegex;
 import io.millrace.coordinator.group.context.GroupContext;
 import io.millrace.coordinator.group.membership.GroupDraft;
 import io.millrace.coordinator.group.record.ConsumerGroupRegularExpressionValue;
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,14 +21,24 @@ final class TopicRegexes {
   /// The minimum time between two searches for new topics.
   private static final long MIN_REFRESH_MS = 10_000;
 
+  /// Stands for the topics of an expression until its first search has finished.
+  private static final ConsumerGroupRegularExpressionValue PENDING =
+      ConsumerGroupRegularExpressionValue.builder()
+          .topics(List.of())
+          .version(-1)
+          .timestamp(0)
+          .build();
+
   private final GroupContext<?> context;
+  private final TopicSearches searches;
   private final ConsumerSettings settings;
 
   /// The metadata log offset of the latest topic creation.
   private long newTopicsOffset = -1;
 
-  TopicRegexes(GroupContext<?> context, ConsumerSettings settings) {
+  TopicRegexes(GroupContext<?> context, ConsumerSettings settings, TopicSearches searches) {
     this.context = context;
+    this.searches = searches;
     this.settings = settings;
   }
 
@@ -70,12 +78,30 @@ final class TopicRegexes {
       String after,
       Predicate<String> sees,
       long wallMs) {
-    if (!after.isEmpty() && !draft.group().regexes().containsKey(after)) {
+    boolean isFound = !after.isEmpty() && resolveFirst(draft, after, sees, wallMs);
+    return refresh(draft, after, sees, wallMs) || isFound || !before.equals(after);
+  }
+
+  /// Whether the group waits for the first topics of an expression.
+  static boolean isPending(ConsumerGroup group, String regex) {
+    return PENDING.equals(group.regexes().get(regex));
+  }
+
+  /// Returns whether a pending expression has got topics.
+  private boolean resolveFirst(
+      GroupDraft<ConsumerGroup> draft, String regex, Predicate<String> sees, long wallMs) {
+    boolean wasPending = isPending(draft.group(), regex);
+    if (!wasPending && draft.group().regexes().containsKey(regex)) {
+      return false;
+    }
+    Optional<ConsumerGroupRegularExpressionValue> found =
+        searches.find(draft, regex, 1).map(search -> resolved(search, sees, wallMs));
+    if (found.isPresent() || !wasPending) {
       draft.cut();
-      draft.write(ConsumerRecords.regex(draft.group().id(), after, resolve(after, sees, wallMs)));
+      draft.write(ConsumerRecords.regex(draft.group().id(), regex, found.orElse(PENDING)));
       draft.cut();
     }
-    return refresh(draft, after, sees, wallMs) || !before.equals(after);
+    return wasPending && found.filter(each -> !each.topics().isEmpty()).isPresent();
   }
 
   /// Removes an expression that no member uses any more.
@@ -102,7 +128,15 @@ final class TopicRegexes {
         continue;
       }
       ConsumerGroupRegularExpressionValue before = draft.group().regexes().get(regex);
-      ConsumerGroupRegularExpressionValue after = resolve(regex, sees, wallMs);
+      // The heartbeat of a subscriber takes the first result, and is refused if that is too large.
+      Optional<TopicSearch> search =
+          isPending(draft.group(), regex)
+              ? Optional.empty()
+              : searches.find(draft, regex, draft.group().regexes().size());
+      if (search.isEmpty()) {
+        continue;
+      }
+      ConsumerGroupRegularExpressionValue after = resolved(search.get(), sees, wallMs);
       if (before != null && !fits(draft.group().id(), regex, after)) {
         LOG.warn(
             "The regular expression {} of group {} matches {} topics, more than max.message.bytes of"
@@ -128,28 +162,21 @@ final class TopicRegexes {
     long resolvedMs = 0;
     long version = Long.MAX_VALUE;
     for (ConsumerGroupRegularExpressionValue regex : group.regexes().values()) {
-      resolvedMs = Math.max(resolvedMs, regex.timestamp());
-      version = Math.min(version, regex.version());
+      if (!regex.equals(PENDING)) {
+        resolvedMs = Math.max(resolvedMs, regex.timestamp());
+        version = Math.min(version, regex.version());
+      }
     }
     long sinceMs = wallMs - resolvedMs;
     return (version < newTopicsOffset && (sinceMs > MIN_REFRESH_MS || sinceMs < 0))
         || sinceMs > settings.regexRefreshIntervalMs();
   }
 
-  /// Finds the topics whose names match as a whole.
-  private ConsumerGroupRegularExpressionValue resolve(
-      String regex, Predicate<String> sees, long wallMs) {
-    ClusterImage image = context.image();
-    Pattern pattern = Pattern.compile(regex);
-    List<String> topics = new ArrayList<>();
-    for (String name : image.topics().names()) {
-      if (pattern.matches(name) && sees.test(name)) {
-        topics.add(name);
-      }
-    }
+  private static ConsumerGroupRegularExpressionValue resolved(
+      TopicSearch search, Predicate<String> sees, long wallMs) {
     return ConsumerGroupRegularExpressionValue.builder()
-        .topics(topics)
-        .version(image.offset())
+        .topics(search.matches().stream().filter(sees).toList())
+        .version(search.version())
         .timestamp(wallMs)
         .build();
   }

@@ -82,7 +82,8 @@ class ConsumerHistoryTest {
 
   private void step(String what) {
     cluster.shard.holdsComputations = cluster.maxCommandSteps == 0 && random.nextInt(3) > 0;
-    assertThat(cluster.shard.computationCount()).as(what).isLessThanOrEqualTo(1);
+    // At most one for the target, and one for the regular expressions.
+    assertThat(cluster.shard.computationCount()).as(what).isLessThanOrEqualTo(2);
     switch (random.nextInt(20)) {
       case 0, 1 -> {
         if (clients.size() < 6) {
