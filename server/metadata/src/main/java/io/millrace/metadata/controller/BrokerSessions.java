@@ -51,7 +51,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
   /// The maximum time that a stopping broker waits for others to take over its partitions.
   private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(10);
 
-  /// If the brokers are really gone, a later controller fences them: it has heard none of them.
+  /// The time between two resignations of this controller, beyond a term for each voter.
   private static final Duration RESIGNATION_PAUSE = Duration.ofMinutes(1);
 
   private static final int BEATS_UNTIL_WARNING = 16;
@@ -493,8 +493,8 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     }
   }
 
-  /// The quorum runs on the leader's own connections, so a controller that nobody can reach keeps
-  /// leading. It lets another voter try before it fences all brokers.
+  /// The leader of the quorum opens its connections itself, so this controller keeps leading even
+  /// if no broker can connect to it. Before it fences all brokers, it lets another voter try.
   @GuardedBy("lock")
   private SessionTable.Due collectDue(Term watched) {
     if (!watched.isOver
@@ -503,8 +503,14 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
         && controller.quorum().describe().voters().size() > 1
         && controller.quorum().hasLeaderLease()) {
       LOG.warn(
-          "No other broker reaches this controller any more, so another voter is asked to lead. Check that they can connect to its controller listener");
-      nextResignation = clock.deadlineIn(RESIGNATION_PAUSE);
+          "No other broker reaches this controller, so another voter is asked to lead. Check that they can connect to its controller listener");
+      // The pause outlasts a term of each voter with its election. So if the brokers are really
+      // gone, the first voter that leads a second time fences them.
+      Duration round =
+          settings
+              .sessionTimeout()
+              .multipliedBy(2L * controller.quorum().describe().voters().size());
+      nextResignation = clock.deadlineIn(RESIGNATION_PAUSE.plus(round));
       watched.sessions.extendAll(clock.nanos());
       host.tasks().startDedicated("resignation", this::resign);
     }

@@ -61,8 +61,8 @@ final class SessionTable {
     return true;
   }
 
-  /// Whether a session is over because several brokers that reached this controller have all fallen
-  /// silent together. More likely than their death is that nobody can connect to it.
+  /// Whether one broker's session is over while all other remote brokers are silent too. It is then
+  /// more likely that they cannot connect to this controller than that they have all died.
   boolean areAllSilent(ClusterImage image, long nowNanos) {
     List<BrokerSession> remote =
         sessions.values().stream()
@@ -70,7 +70,7 @@ final class SessionTable {
             .toList();
     Duration timeout = settings.sessionTimeout();
     return remote.size() > 1
-        && remote.stream().anyMatch(each -> each.beatCount > 0 && each.isOver(nowNanos, timeout))
+        && remote.stream().anyMatch(each -> each.isOver(nowNanos, timeout))
         && remote.stream().allMatch(each -> each.isOver(nowNanos, timeout.dividedBy(2)));
   }
 

@@ -194,6 +194,24 @@ class BrokerSessionsTest {
   }
 
   @Test
+  void aControllerThatNoBrokerHasEverReachedResignsToo() {
+    AtomicInteger resignations = new AtomicInteger();
+    successor = resignations::incrementAndGet;
+    run(
+        (runtime, sessions) -> {
+          register(sessions, 2);
+          register(sessions, 3);
+          beat(runtime, sessions, TIMEOUT, 2, 3);
+
+          sessions.onLeading(1);
+          host.clock().sleep(TIMEOUT.plusMillis(100));
+
+          assertThat(resignations).hasValue(1);
+          assertThat(isFenced(runtime, 2) || isFenced(runtime, 3)).isFalse();
+        });
+  }
+
+  @Test
   void aBrokerThatPausesIsFencedWhenItsSessionEndsAndComesBack() {
     run(
         (runtime, sessions) -> {
