@@ -491,7 +491,7 @@ public final class LocalPartitions implements ImageListener {
       throws IOException {
     Uuid assigned = placement.directory(brokerId);
     Replica replica = hosted.get(name);
-    if (replica != null && replica.log().isOffline()) {
+    if (replica != null && replica.log().isOffline() && !storage.moves().isEnding(name)) {
       roles.end(name);
       if (!storage.directories().isOffline(assigned)) {
         // The replica was being moved there when its old directory failed. The complete log is in
@@ -519,25 +519,26 @@ public final class LocalPartitions implements ImageListener {
 
   /// The directory of a replica that is in use. If the metadata names another and the replica was
   /// moved there, this swaps the logs.
-  private LogDirectory home(TopicPartition name, Replica replica, Uuid assigned) {
+  private LogDirectory home(TopicPartition name, Replica replica, Uuid assigned)
+      throws LogDirectoryHangsException {
     PartitionLog log = replica.log();
-    LogDirectory home = storage.directories().directoryOf(log);
-    if (assigned.equals(home.directoryId())) {
-      return home;
-    }
-    storage.directories().runJobs();
-    if (storage.moves().isReady(log, assigned)) {
+    if (storage.moves().isEnding(name) || storage.moves().tryEnd(log, assigned)) {
       roles.end(name);
       Optional<PartitionLog> moved = storage.moves().finish(name);
       if (moved.isPresent()) {
-        attach(moved.get());
-        Replica next = new Replica(moved.get());
+        // The settings may have changed while the disk hung.
+        moved.get().updateConfig(log.config());
+        log = moved.get();
+        attach(log);
+        Replica next = new Replica(log);
         next.throttle(replica.throttled());
         hosted.put(name, next);
-        return storage.directories().directoryOf(moved.get());
       }
     }
-    storage.assignments().assign(log.topicId(), name, home.directoryId());
+    LogDirectory home = storage.directories().directoryOf(log);
+    if (!assigned.equals(home.directoryId())) {
+      storage.assignments().assign(log.topicId(), name, home.directoryId());
+    }
     return home;
   }
 

@@ -1,5 +1,6 @@
 package io.millrace.broker.replicas;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Clock;
@@ -15,12 +16,14 @@ import io.millrace.replication.ReplicationThrottle;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.LogMove;
+import io.millrace.storage.health.LogDirectoryHangsException;
 import io.millrace.storage.log.PartitionLog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.Condition;
@@ -39,8 +42,6 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaMoves implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaMoves.class);
 
-  private static final int PIECE_BYTES = 1 << 20;
-
   /// How long a caught-up copy may lag the log.
   private static final Duration IDLE = Duration.ofMillis(20);
 
@@ -49,6 +50,9 @@ public final class ReplicaMoves implements Closeable {
 
   /// How long to wait for the controller before notifying it again.
   private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  /// How long a request waits for the end of an earlier move of its replica.
+  private static final Duration ENDING_WAIT = Duration.ofSeconds(5);
 
   private final Host host;
   private final Clock clock;
@@ -61,7 +65,7 @@ public final class ReplicaMoves implements Closeable {
   private final Condition changed = lock.newCondition();
 
   /// All requested moves, also of replicas that are not open yet. Changed under the lock, whose
-  /// holder may wait for a disk.
+  /// holder never waits for a disk.
   private final Map<TopicPartition, Move> moves = new ConcurrentSkipListMap<>();
 
   @GuardedBy("lock")
@@ -69,17 +73,27 @@ public final class ReplicaMoves implements Closeable {
 
   private Tasks.@Nullable Task task;
 
-  /// A move. Guarded by the lock.
-  private static final class Move {
-    final LogDirectory target;
+  private enum Phase {
+    COPYING,
 
-    /// Null until the replica is open.
-    @Nullable LogMove log;
+    /// The replica has no role, and the rest of its log is being copied.
+    COMPLETING,
+
+    /// The copy is replacing the log, which cannot be called off.
+    ADOPTING
+  }
+
+  /// A move. Guarded by the lock, except that [#finish] alone changes one that is ending.
+  private static final class Move {
+    final ReplicaMove steps;
+    final LogDirectory target;
+    volatile Phase phase = Phase.COPYING;
 
     /// When to notify the controller again. Null until the first notification.
     @Nullable Deadline tellAgain;
 
-    Move(LogDirectory target) {
+    Move(Host host, LogDirectory target) {
+      this.steps = new ReplicaMove(host, target);
       this.target = target;
     }
   }
@@ -99,7 +113,7 @@ public final class ReplicaMoves implements Closeable {
     this.throttle = new ReplicationThrottle(clock);
     directories
         .unfinishedMoves()
-        .forEach((partition, target) -> moves.put(partition, new Move(target)));
+        .forEach((partition, target) -> moves.put(partition, new Move(host, target)));
   }
 
   public void start() {
@@ -135,30 +149,55 @@ public final class ReplicaMoves implements Closeable {
         || directories.failedIds().contains(named.get())) {
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
+    try {
+      return move(partition, target.get());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return ErrorCode.KAFKA_STORAGE_ERROR;
+    }
+  }
+
+  private ErrorCode move(TopicPartition partition, LogDirectory target)
+      throws InterruptedException {
+    @Nullable Move before;
+    @Nullable Move move;
+    Optional<PartitionLog> log;
     lock.lock();
     try {
-      Optional<PartitionLog> log = logOf(partition);
-      @Nullable Move before = moves.get(partition);
-      if (before == null || before.target != target.get()) {
-        cancel(partition);
-        if (target.get().log(partition).isEmpty()) {
-          Move move = new Move(target.get());
-          moves.put(partition, move);
-          if (log.isPresent()) {
-            // The copy's directory marks the move for the next start, so it has to exist before the
-            // response.
-            begin(log.get(), move);
-          }
-          changed.signalAll();
+      Deadline deadline = clock.deadlineIn(ENDING_WAIT);
+      while (isEnding(partition)) {
+        if (!clock.await(lock, changed, deadline) && isEnding(partition)) {
+          return ErrorCode.KAFKA_STORAGE_ERROR;
         }
       }
-      return log.isPresent() ? ErrorCode.NONE : ErrorCode.REPLICA_NOT_AVAILABLE;
-    } catch (IOException e) {
-      LOG.error("{} cannot be moved: {}", partition, e.toString());
-      cancel(partition);
-      return ErrorCode.KAFKA_STORAGE_ERROR;
+      log = logOf(partition);
+      before = moves.get(partition);
+      if (before != null && before.target != target) {
+        cancel(partition, before);
+      }
+      if (target.log(partition).isEmpty()) {
+        moves.computeIfAbsent(partition, _ -> new Move(host, target));
+        changed.signalAll();
+      }
+      move = moves.get(partition);
     } finally {
       lock.unlock();
+    }
+    // The copy's directory marks a move for the next start, so the response waits for its changes.
+    if (before != null) {
+      before.target.jobs().run();
+    }
+    if (log.isEmpty()) {
+      return ErrorCode.REPLICA_NOT_AVAILABLE;
+    }
+    try {
+      if (move != null) {
+        var _ = move.steps.begin(log.get(), directories.directoryOf(log.get()));
+      }
+      return ErrorCode.NONE;
+    } catch (IOException e) {
+      fail(partition, Objects.requireNonNull(move), e);
+      return ErrorCode.KAFKA_STORAGE_ERROR;
     }
   }
 
@@ -171,13 +210,6 @@ public final class ReplicaMoves implements Closeable {
         .findFirst();
   }
 
-  private LogMove begin(PartitionLog source, Move move) throws IOException {
-    LOG.info("Moving {} to {}", source, move.target.path());
-    LogMove begun = LogMove.begin(source, directories.directoryOf(source), move.target);
-    move.log = begun;
-    return begun;
-  }
-
   /// The directory that the metadata names for this broker's replica, zero if there is none. Empty
   /// if the partition does not exist.
   private Optional<Uuid> named(TopicPartition partition) {
@@ -187,77 +219,116 @@ public final class ReplicaMoves implements Closeable {
         .map(placement -> placement.directory(brokerId));
   }
 
-  @GuardedBy("lock")
-  private void cancel(TopicPartition partition) {
-    @Nullable Move move = moves.remove(partition);
-    if (move != null && move.log != null) {
-      try {
-        move.log.cancel();
-      } catch (IOException e) {
-        LOG.warn("Cannot remove what was copied of {} to {}", partition, move.target.path(), e);
+  /// Returns false if the move has ended already.
+  @CanIgnoreReturnValue
+  private boolean cancel(TopicPartition partition, Move move) {
+    lock.lock();
+    try {
+      boolean isCurrent = moves.remove(partition, move);
+      if (isCurrent) {
+        move.steps.cancel();
+        changed.signalAll();
       }
+      return isCurrent;
+    } finally {
+      lock.unlock();
     }
   }
 
-  /// Drops the move of a replica that does not belong to this broker any more.
-  void forget(TopicPartition partition) {
-    if (!moves.containsKey(partition)) {
-      return;
-    }
+  /// Cancels a move, unless it is ending: then it belongs to [#finish], which meets the same error.
+  private void fail(TopicPartition partition, Move move, Exception cause) {
     lock.lock();
     try {
-      cancel(partition);
+      if (move.phase != Phase.COPYING || !cancel(partition, move)) {
+        return;
+      }
     } finally {
       lock.unlock();
+    }
+    LOG.error("{} cannot be moved: {}", partition, cause.toString());
+    move.target.jobs().run();
+  }
+
+  /// Drops the move of a replica that does not belong to this broker any more. The caller runs the
+  /// directories' jobs.
+  void forget(TopicPartition partition) {
+    @Nullable Move move = moves.get(partition);
+    if (move != null) {
+      cancel(partition, move);
     }
   }
 
   // --- Swapping the logs
 
-  /// Whether a log can be replaced by its copy in this directory.
-  boolean isReady(PartitionLog log, Uuid directory) {
-    TopicPartition partition = log.partition();
-    if (!moves.containsKey(partition)) {
-      return false;
-    }
+  /// Returns whether a log can be replaced by its copy in this directory. If so, the caller ends
+  /// the replica's role and calls [#finish].
+  boolean tryEnd(PartitionLog log, Uuid directory) {
     lock.lock();
     try {
-      @Nullable Move move = moves.get(partition);
-      return move != null
-          && move.log != null
-          && move.log.source().equals(log)
-          && move.log.hasCaughtUp()
-          && move.tellAgain != null
-          && move.target.directoryId().equals(directory)
-          && !move.target.isFailed()
-          && responds(move.target)
-          && responds(move.log.from());
+      @Nullable Move move = moves.get(log.partition());
+      @Nullable LogMove copy = move == null ? null : move.steps.log();
+      if (move == null
+          || copy == null
+          || !copy.source().equals(log)
+          || !copy.hasCaughtUp()
+          || move.tellAgain == null
+          || !move.target.directoryId().equals(directory)
+          || !move.target.responds()
+          || !copy.from().responds()) {
+        return false;
+      }
+      move.phase = Phase.COMPLETING;
+      return true;
     } finally {
       lock.unlock();
     }
   }
 
-  private static boolean responds(LogDirectory directory) {
-    return !directory.state().hangs() && !directory.jobs().arePending();
-  }
-
-  /// Replaces the log of a replica, which has no role now, by its copy. Empty if that is not
-  /// possible: then the log stays where it was.
-  Optional<PartitionLog> finish(TopicPartition partition) {
+  /// Whether a replica must stay without a role until [#finish] has returned.
+  boolean isEnding(TopicPartition partition) {
     lock.lock();
     try {
       @Nullable Move move = moves.get(partition);
-      if (move == null || move.log == null || !move.log.hasCaughtUp()) {
-        return Optional.empty();
+      return move != null && move.phase != Phase.COPYING;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Replaces the log of a replica by its copy. Empty if that is not possible: then the log stays
+  /// where it was. After a [LogDirectoryHangsException], the call has to be repeated.
+  Optional<PartitionLog> finish(TopicPartition partition) throws LogDirectoryHangsException {
+    Move move = Objects.requireNonNull(moves.get(partition));
+    LogMove copy = Objects.requireNonNull(move.steps.log());
+    if (move.phase == Phase.COMPLETING && !copy.hasCaughtUp()) {
+      move.phase = Phase.COPYING; // The replica has truncated its log, which is copied again.
+      return Optional.empty();
+    }
+    try {
+      if (move.phase == Phase.COMPLETING) {
+        move.steps.complete(copy);
+        move.steps.orderAdoption(copy);
+        move.phase = Phase.ADOPTING;
       }
-      PartitionLog moved = move.log.finish();
-      moves.remove(partition);
+      PartitionLog moved = move.steps.awaitAdoption(copy);
+      remove(partition);
       LOG.info("{} is in {} now", partition, move.target.path());
       return Optional.of(moved);
-    } catch (IOException | InvalidBatchException e) {
-      LOG.error("{} cannot be moved: {}", partition, e.toString());
-      cancel(partition);
+    } catch (IOException e) {
+      if (e instanceof LogDirectoryHangsException hang && move.phase == Phase.ADOPTING) {
+        throw hang;
+      }
+      move.phase = Phase.COPYING;
+      fail(partition, move, e);
       return Optional.empty();
+    }
+  }
+
+  private void remove(TopicPartition partition) {
+    lock.lock();
+    try {
+      moves.remove(partition);
+      changed.signalAll();
     } finally {
       lock.unlock();
     }
@@ -304,68 +375,71 @@ public final class ReplicaMoves implements Closeable {
 
   /// Copies a piece of a log. Returns whether there was anything to copy.
   private boolean copy(TopicPartition partition) {
-    @Nullable Move move = null;
+    Move move;
+    PartitionLog source;
+    boolean isTold;
     lock.lock();
     try {
       move = moves.get(partition);
-      Optional<PartitionLog> source = logOf(partition);
+      source = logOf(partition).orElse(null);
       // A copy would hide the damage. The controller must learn of it first.
-      if (move == null || source.isEmpty() || source.get().damage().isUnresolved()) {
+      if (move == null
+          || move.phase != Phase.COPYING
+          || source == null
+          || source.damage().isUnresolved()) {
         return false;
       }
-      if (directories.directoryOf(source.get()) == move.target) {
+      if (directories.directoryOf(source) == move.target) {
         moves.remove(partition);
         return false;
       }
-      // Finishing the move would block the task that applies the metadata.
-      if (move.target.state().hangs() || source.get().hangs()) {
-        return false;
-      }
-      LogMove log = move.log == null ? begin(source.get(), move) : move.log;
-      int bytes = log.copy(PIECE_BYTES);
-      throttle.record(bytes);
-      if (bytes == 0 && (move.tellAgain == null || clock.isPast(move.tellAgain))) {
-        if (move.tellAgain == null) {
-          flushUnlocked(log);
-        }
-        if (moves.get(partition) == move) {
-          tell(partition, log, move);
-        }
-      }
-      return bytes > 0;
-    } catch (IOException | InvalidBatchException e) {
-      if (moves.get(partition) == move) {
-        LOG.error("{} cannot be moved: {}", partition, e.toString());
-        cancel(partition);
-      }
-      return false;
+      isTold = move.tellAgain != null;
     } finally {
       lock.unlock();
     }
-  }
-
-  /// The task that applies the metadata finishes a move. If the target has begun to hang, this task
-  /// waits for it instead.
-  @GuardedBy("lock")
-  private void flushUnlocked(LogMove log) throws IOException {
-    lock.unlock();
+    // The moves between other disks go on meanwhile.
+    if (move.target.state().hangs() || source.hangs()) {
+      return false;
+    }
     try {
-      log.flush();
-    } finally {
-      lock.lock();
+      LogMove log = move.steps.begin(source, directories.directoryOf(source));
+      int bytes = move.steps.copy(log);
+      throttle.record(bytes);
+      if (bytes == 0) {
+        if (!isTold) {
+          log.flush();
+        }
+        tell(partition, log, move);
+      }
+      return bytes > 0;
+    } catch (LogDirectoryHangsException e) {
+      LOG.debug("The move of {} waits for its disk", partition, e);
+      return false;
+    } catch (IOException | InvalidBatchException e) {
+      fail(partition, move, e);
+      return false;
     }
   }
 
   /// Notifies the controller of the new directory of a replica. Only a change of the metadata
   /// finishes the move. After an aborted move they may name the new directory already: then they
   /// have to name the old one first.
-  @GuardedBy("lock")
   private void tell(TopicPartition partition, LogMove log, Move move) {
-    move.tellAgain = clock.deadlineIn(PATIENCE);
-    Uuid target = move.target.directoryId();
-    boolean isNamed = named(partition).filter(target::equals).isPresent();
-    assignments.assign(
-        log.source().topicId(), partition, isNamed ? log.from().directoryId() : target);
+    lock.lock();
+    try {
+      if (moves.get(partition) != move
+          || move.phase != Phase.COPYING
+          || (move.tellAgain != null && !clock.isPast(move.tellAgain))) {
+        return;
+      }
+      move.tellAgain = clock.deadlineIn(PATIENCE);
+      Uuid target = move.target.directoryId();
+      boolean isNamed = named(partition).filter(target::equals).isPresent();
+      assignments.assign(
+          log.source().topicId(), partition, isNamed ? log.from().directoryId() : target);
+    } finally {
+      lock.unlock();
+    }
   }
 
   @Override

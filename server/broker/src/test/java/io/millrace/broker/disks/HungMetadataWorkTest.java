@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fixture.Batches;
 import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.ProductClients;
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
 import io.millrace.client.Client;
+import io.millrace.client.admin.SettingsOf;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.replication.LedPartition;
 import io.millrace.simulator.SimulatedHost;
@@ -19,11 +21,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A single node with two disks applies metadata that concerns one on which no fsync returns. After
@@ -33,6 +39,7 @@ final class HungMetadataWorkTest {
   private static final Path HEALTHY = Path.of("/data/first");
   private static final Path HANGING = Path.of("/data/second");
   private static final int PARTITIONS = 4;
+  private static final int CALLS_OF_A_MOVE = 80;
 
   private final Simulation simulation = new Simulation(5);
   private final SimulatedHost client = simulation.host("admin");
@@ -95,17 +102,61 @@ final class HungMetadataWorkTest {
   @CsvSource({"true,0", "true,10", "false,0", "false,10"})
   void aMove(boolean isAway, int afterSeconds) {
     hangFor(afterSeconds);
+    moveOne(isAway);
+
+    assertThatTheHealthyDiskWorks();
+    assertThat(led("old")).hasSize(PARTITIONS);
+    assertWholeAfterTheHang("old", 1);
+  }
+
+  /// The disk begins to hang before each of the calls that a move makes, in turn.
+  @ParameterizedTest
+  @MethodSource("callsOfAMove")
+  void aDiskBeginsToHangDuringAMove(boolean isAway, int call, boolean isDeleted) {
+    cluster.start(LIMIT);
+    create("old", PARTITIONS);
+    simulation.runUntil(() -> led("old").size() == PARTITIONS, LIMIT);
+    led("old").forEach(this::append);
+    simulation.runFor(Duration.ofSeconds(1));
+    var faults = node.host().disk().faults();
+    faults.beforeCall(faults.calls() + call, () -> faults.hang(HANGING));
+
+    moveOne(isAway);
+    simulation.runFor(Duration.ofSeconds(1));
+    faults.beforeCall(0, () -> {});
+    faults.hang(HANGING);
+    if (isDeleted) {
+      simulation.run(client, "delete", () -> delete("old"));
+    } else {
+      simulation.run(client, "set", () -> keepForever("old"));
+    }
+
+    assertThatTheHealthyDiskWorks();
+    if (isDeleted) {
+      create("old", PARTITIONS);
+    }
+    assertWholeAfterTheHang("old", isDeleted ? 0 : 1);
+    assertThat(led("old")).allMatch(each -> isDeleted || each.log().config().retention().ms() < 0);
+  }
+
+  private static List<Arguments> callsOfAMove() {
+    int count = 4 * CALLS_OF_A_MOVE;
+    // The stride spreads the sample over the move.
+    return Series.sample(
+        IntStream.range(0, count)
+            .map(i -> i * 27 % count)
+            .mapToObj(i -> Arguments.of(i % 2 == 0, 1 + i / 4, i % 4 < 2))
+            .toList(),
+        12);
+  }
+
+  private void moveOne(boolean isAway) {
     Path from = isAway ? HANGING : HEALTHY;
     led("old").stream()
         .filter(each -> each.log().path().startsWith(from))
         .limit(1)
         .forEach(each -> moved.add(each.name()));
-
     admin.moveReplica(node.address(), isAway ? HEALTHY : HANGING, new SplittableRandom(1));
-
-    assertThatTheHealthyDiskWorks();
-    assertThat(led("old")).hasSize(PARTITIONS);
-    assertWholeAfterTheHang("old", 1);
   }
 
   @Test
@@ -163,6 +214,15 @@ final class HungMetadataWorkTest {
   private void delete(String topic) {
     try (Client connected = new ProductClients(cluster.addresses()).connect(client)) {
       connected.admin().topics().delete(topic);
+    }
+  }
+
+  private void keepForever(String topic) {
+    try (Client connected = new ProductClients(cluster.addresses()).connect(client)) {
+      connected
+          .admin()
+          .settings()
+          .change(SettingsOf.TOPIC, topic, Map.of("retention.ms", Optional.of("-1")));
     }
   }
 

@@ -346,6 +346,11 @@ public final class LogDirectory implements Closeable {
     return home.health().state();
   }
 
+  /// Whether the disk neither hangs nor has failed.
+  public boolean responds() {
+    return !state().hangs() && !isFailed();
+  }
+
   /// The disk for other files in this directory, so that a hang is noticed there too.
   public Disk disk() {
     return disk;

@@ -19,19 +19,16 @@ import org.slf4j.LoggerFactory;
 /// Moves the log of a replica to another directory of the node (KIP-113), while it is in use.
 ///
 /// The copy is written batch by batch, like a follower's log, so it builds its own indexes, leader
-/// epochs and producer states. Once it has caught up, the replica's role is suspended, [#finish]
-/// copies the remainder, and the copy replaces the log. The old log is authoritative until then,
+/// epochs and producer states. Once it has caught up, the replica's role is suspended, [#complete]
+/// copies the remainder, and [#adopt] replaces the log. The old log is authoritative until then,
 /// and the new one afterwards. So after a crash there is always one complete log under the
 /// partition's name. A leftover old log is set aside at the next start.
 ///
-/// Used by one task at a time.
+/// One task at a time may copy. Any other may ask for the progress, or cancel the move.
 public final class LogMove {
   private static final Logger LOG = LoggerFactory.getLogger(LogMove.class);
 
   private static final int PIECE_BYTES = 1 << 20;
-
-  /// The copy may have the value of a key, so the source keeps the tombstones that it has not read.
-  private static final String HOLD = "move";
 
   private final PartitionLog source;
   private final LogDirectory from;
@@ -39,9 +36,9 @@ public final class LogMove {
   private final PartitionLog copy;
 
   /// The number of truncations of the source when the copy began.
-  private int truncations;
+  private volatile int truncations;
 
-  private boolean hasCaughtUp;
+  private volatile boolean hasCaughtUp;
 
   private LogMove(PartitionLog source, LogDirectory from, LogDirectory target, PartitionLog copy) {
     this.source = source;
@@ -50,7 +47,13 @@ public final class LogMove {
     this.copy = copy;
     this.truncations = source.truncations();
     copy.attach(source::remote);
-    source.reshaping().holds().put(HOLD, copy::logEndOffset);
+    // The copy may have the value of a key, so the source keeps the tombstones that it has not
+    // read.
+    source.reshaping().holds().put(holdName(), copy::logEndOffset);
+  }
+
+  private String holdName() {
+    return "move to " + target.path();
   }
 
   /// Begins to move a log from directory `from` to `target`, with an empty copy.
@@ -64,7 +67,7 @@ public final class LogMove {
     return source;
   }
 
-  /// The directory that the log is in until [#finish].
+  /// The directory that the log is in until [#adopt].
   public LogDirectory from() {
     return from;
   }
@@ -104,7 +107,9 @@ public final class LogMove {
       copy.append(batches, 0, AppendOrigin.REPLICATION);
     }
     copy.followLogStartOffset(source.logStartOffset());
-    hasCaughtUp |= batches.limit() == 0;
+    if (batches.limit() == 0) {
+      hasCaughtUp = true;
+    }
     return batches.limit();
   }
 
@@ -132,13 +137,18 @@ public final class LogMove {
     }
   }
 
-  /// Replaces the log by its copy, and deletes the old log. The caller must prevent appends and
-  /// truncations meanwhile. Returns the new log, open.
-  public PartitionLog finish() throws IOException {
+  /// Copies the rest, durably. The caller must prevent appends and truncations from now on.
+  public void complete() throws IOException {
     while (copy(PIECE_BYTES) > 0) {
       // Only the records appended since the copy caught up are missing.
     }
     copyNotes();
+    flush();
+  }
+
+  /// Makes the complete copy the partition's log, and returns it, open. Uses only the target's
+  /// disk.
+  public PartitionLog adopt() throws IOException {
     PartitionLog moved = target.adopt(copy, source.config());
     moved.inheritUndecided(copy);
     try {
@@ -147,13 +157,11 @@ public final class LogMove {
     } catch (DiskFullException e) {
       LOG.debug("no space for the checkpoint after the move of {}", moved, e);
     }
-    // Last, because after any failure the caller goes on with the old log.
-    from.jobs().add(this::deleteSource);
-    from.jobs().run();
     return moved;
   }
 
-  private void deleteSource() {
+  /// Deletes the old log, after [#adopt] has succeeded.
+  public void deleteSource() {
     try {
       from.deleteMovedLog(source.partition());
     } catch (IOException e) {
@@ -162,7 +170,7 @@ public final class LogMove {
     }
   }
 
-  /// Forces what has been copied, so that [#finish] has little to wait for. Any task may call this.
+  /// Forces what has been copied, so that [#complete] has little to wait for.
   public void flush() throws IOException {
     copy.flush();
   }
@@ -185,7 +193,7 @@ public final class LogMove {
 
   /// Cancels the move. The log stays where it is.
   public void cancel() throws IOException {
-    source.reshaping().holds().remove(HOLD);
+    source.reshaping().holds().remove(holdName());
     target.futures().discard(source.partition());
   }
 }

@@ -37,7 +37,7 @@ public final class LogOpenings {
     LogOpenings one = new LogOpenings();
     directory.jobs().run();
     // A replica that is retried with every image would add a job each time.
-    if (!directory.jobs().arePending()) {
+    if (directory.responds() || !directory.jobs().arePending()) {
       one.add(directory, partition, topicId, config);
       var _ = one.run();
     }

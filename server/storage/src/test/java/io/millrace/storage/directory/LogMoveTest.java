@@ -10,6 +10,7 @@ import static io.millrace.storage.Fixture.readAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
 import io.millrace.protocol.Uuid;
@@ -89,7 +90,7 @@ final class LogMoveTest {
     append(log, batch(5, 100, 1));
     LogMove move = LogMove.begin(log, first, second);
     disk.hasRoomFor = path -> !path.toString().contains(DirectoryCheckpoint.FILE);
-    PartitionLog moved = move.finish();
+    PartitionLog moved = finish(move);
     assertThat(moved.logEndOffset()).isEqualTo(5);
     assertThat(directories.log(PARTITION)).containsSame(moved);
   }
@@ -106,7 +107,7 @@ final class LogMoveTest {
           return true;
         };
 
-    assertThatThrownBy(move::finish).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> finish(move)).isInstanceOf(IOException.class);
 
     disk.hasRoomFor = _ -> true;
     disk.failsForce = false;
@@ -145,7 +146,7 @@ final class LogMoveTest {
     assertThat(aborted).hasSize(1);
     long unstable = log.firstUnstableOffset();
 
-    PartitionLog moved = move.finish();
+    PartitionLog moved = finish(move);
 
     assertThat(readAll(moved, 0, 10_000)).isEqualTo(before);
     assertThat(directories.directoryOf(moved)).isSameAs(second);
@@ -176,7 +177,7 @@ final class LogMoveTest {
     log.advanceLogStartOffset(12);
     List<Fixture.Stored> before = readAll(log, 12, 10_000);
 
-    PartitionLog moved = move.finish();
+    PartitionLog moved = finish(move);
 
     assertThat(moved.logStartOffset()).isEqualTo(12);
     assertThat(moved.logEndOffset()).isEqualTo(24);
@@ -189,7 +190,7 @@ final class LogMoveTest {
     append(log, batch(5, 100, 1_000));
     append(log, batch(5, 100, 1_000));
     log.advanceLogStartOffset(7);
-    PartitionLog moved = LogMove.begin(log, first, second).finish();
+    PartitionLog moved = finish(LogMove.begin(log, first, second));
     assertThat(moved.logStartOffset()).isEqualTo(7);
     assertThat(readAll(moved, 7, 10_000)).hasSize(1);
   }
@@ -221,7 +222,7 @@ final class LogMoveTest {
         .as("the controller was told already")
         .isEqualTo(new Home.Elsewhere(first.directoryId()));
     PartitionLog again = Fixture.openLog(first, SMALL_SEGMENTS);
-    assertThat(LogMove.begin(again, first, second).finish().logEndOffset()).isEqualTo(5);
+    assertThat(finish(LogMove.begin(again, first, second)).logEndOffset()).isEqualTo(5);
     assertThat(names(first)).isEmpty();
     assertThat(names(second)).containsExactly(PARTITION.toString());
   }
@@ -235,10 +236,10 @@ final class LogMoveTest {
     }
     log.flush();
     first.checkpoint();
-    PartitionLog there = LogMove.begin(log, first, second).finish();
+    PartitionLog there = finish(LogMove.begin(log, first, second));
     there.advanceLogStartOffset(50);
     assertThat(there.reshaping().deleteExpired(0)).isPositive();
-    PartitionLog back = LogMove.begin(there, second, first).finish();
+    PartitionLog back = finish(LogMove.begin(there, second, first));
     assertThat(back.logEndOffset()).isEqualTo(60);
     reopenAfterCrash();
     PartitionLog again = Fixture.openLog(first, SMALL_SEGMENTS);
@@ -303,7 +304,7 @@ final class LogMoveTest {
     Files.writeString(log.path().resolve(damaged), "the only copy");
     Path truncated = log.keepAside(0).orElseThrow();
 
-    var _ = LogMove.begin(log, first, second).finish();
+    var _ = finish(LogMove.begin(log, first, second));
     reopen();
 
     PartitionLog moved = Fixture.openLog(second, SMALL_SEGMENTS);
@@ -334,10 +335,18 @@ final class LogMoveTest {
     var _ = move.copy(10_000);
     log.followLogStartOffset(3);
     disk.hasRoomFor = path -> !path.toString().contains(DirectoryCheckpoint.FILE);
-    var _ = move.finish();
+    var _ = finish(move);
     disk.hasRoomFor = _ -> true;
     reopenAfterCrash();
 
     assertThat(Fixture.openLog(second, SMALL_SEGMENTS).logStartOffset()).isEqualTo(3);
+  }
+
+  @CanIgnoreReturnValue
+  private static PartitionLog finish(LogMove move) throws IOException {
+    move.complete();
+    PartitionLog moved = move.adopt();
+    move.deleteSource();
+    return moved;
   }
 }
