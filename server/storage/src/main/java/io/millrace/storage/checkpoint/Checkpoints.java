@@ -84,6 +84,8 @@ public final class Checkpoints {
   /// Whether the checkpoint at the start had the mark, which holds for the logs that are not open.
   private final boolean hadUntracedDeletions;
 
+  private final boolean wereLogsOpen;
+
   public Checkpoints(
       Disk disk,
       Path path,
@@ -97,12 +99,19 @@ public final class Checkpoints {
     this.openLogs = openLogs;
     this.copy = copy;
     this.generation = new AtomicLong(last.isPresent() ? last.get().generation() : 0);
+    this.wereLogsOpen =
+        last.isPresent() && last.get().logs().stream().anyMatch(log -> !log.isExact());
     this.hadUntracedDeletions = last.isPresent() && last.get().hasUntracedDeletions();
     if (last.isPresent()) {
       for (CheckpointedLog state : last.get().logs()) {
         unopened.put(state.partition(), state);
       }
     }
+  }
+
+  /// Whether the checkpoint at the start had logs that were not marked as closed.
+  public boolean wereLogsOpen() {
+    return wereLogsOpen;
   }
 
   /// Notes that a log is marked as [LogNames#BEING_TRUNCATED] until there is space for a

@@ -389,6 +389,12 @@ public final class LogDirectories implements Closeable {
       if (directory.jobs().arePending()
           ? directory.has(partition, topicId)
           : directory.has(partition)) {
+        if (home == null
+            && !assigned.isZero()
+            && !assigned.equals(LOST)
+            && !assigned.equals(ABSENT)) {
+          directory.noteOriginGone(partition, online.stream().anyMatch(LogDirectory::followsCrash));
+        }
         return new Home.Elsewhere(directory.directoryId()); // B, D
       }
     }

@@ -505,6 +505,18 @@ public final class LogDirectory implements Closeable {
     return openLog(copy.partition(), copy.topicId(), config);
   }
 
+  /// Notes that the metadata has a log of this directory on a disk that the node no longer has.
+  void noteOriginGone(TopicPartition partition, boolean followsCrash) throws IOException {
+    if (!logs.containsKey(partition) && checkpoints.state(partition) == null) {
+      moved().noteOriginGone(partition, followsCrash);
+    }
+  }
+
+  /// Whether the last process has left logs open here. False for a new directory.
+  boolean followsCrash() {
+    return cleanShutdownEpoch == CleanShutdown.NONE && checkpoints.wereLogsOpen();
+  }
+
   /// Whether the log of a partition is here, open or not.
   boolean has(TopicPartition partition) throws IOException {
     return logs.containsKey(partition) || disk.exists(path.resolve(partition.toString()));

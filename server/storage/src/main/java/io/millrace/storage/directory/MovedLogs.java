@@ -5,6 +5,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.Checkpoints;
+import io.millrace.storage.checkpoint.JournalLoss;
 import io.millrace.storage.log.LogHome;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,15 +16,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The logs that are in a directory, although the checkpoint of another one describes them. Usually
 /// an operator has moved them by hand. Such a log is read whole, and keeps its log start offset. If
 /// it ends too early, the copy was incomplete.
 final class MovedLogs {
+  private static final Logger LOG = LoggerFactory.getLogger(MovedLogs.class);
+
   private final LogHome home;
   private final Path path;
   private final Checkpoints checkpoints;
   private final Map<TopicPartition, Origin> origins = new ConcurrentHashMap<>();
+
+  private final Set<TopicPartition> withoutOrigin = ConcurrentHashMap.newKeySet();
 
   private record Origin(Checkpoints checkpoints, Uuid topicId, long startOffset, long endOffset) {}
 
@@ -76,6 +83,26 @@ final class MovedLogs {
               Math.max(theirs.offsets().start(), own == null ? 0 : own.offsets().start()),
               theirs.offsets().end()));
     }
+  }
+
+  /// Reports a log that has come from a disk which the node no longer has. After a crash, the
+  /// journal on that disk had its last records.
+  void noteOriginGone(TopicPartition partition, boolean followsCrash) throws IOException {
+    if (withoutOrigin.contains(partition)) {
+      return;
+    }
+    Path log = path.resolve(partition.toString());
+    if (followsCrash) {
+      JournalLoss.OF_END.addTo(home.host().disk(), log);
+      LOG.error(
+          "{} was moved here after an unclean stop, without the journal of its earlier disk. Its last records may be missing",
+          log);
+    } else {
+      LOG.warn(
+          "{} was moved here from a disk that this node no longer has. If that disk had failed or was not stopped cleanly, the last records are missing",
+          log);
+    }
+    withoutOrigin.add(partition);
   }
 
   boolean contains(TopicPartition partition) {

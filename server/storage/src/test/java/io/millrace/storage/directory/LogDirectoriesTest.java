@@ -12,6 +12,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.FaultyDisk;
 import io.millrace.storage.Fixture;
+import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.directory.LogDirectories.Home;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.health.LogDirectoryException;
@@ -28,6 +29,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Several directories of one node: which one holds a replica, and what keeps working when one is
 /// offline.
@@ -114,6 +117,33 @@ final class LogDirectoriesTest {
       assertThat(directories.homeOf(PARTITION, Uuid.ZERO, GONE))
           .as("it was moved by hand, and the other directory given up")
           .isEqualTo(new Home.Elsewhere(a.directoryId()));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLogFromADiskThatWasGivenUpIsWholeOnlyAfterACleanStop(boolean isCrash) throws IOException {
+    Path checkpoint = first.resolve(DirectoryCheckpoint.FILE);
+    byte[] whileRunning;
+    try (LogDirectories directories = open()) {
+      LogDirectory staying = directories.opened().getFirst();
+      append(
+          staying.openLog(new TopicPartition("other", 0), GONE, Fixture.CONFIG), batch(1, 10, 1));
+      staying.checkpoint();
+      whileRunning = Files.readAllBytes(checkpoint);
+      append(openLog(directories.opened().getLast()), batch(1, 10, 1));
+    }
+    if (isCrash) {
+      Files.write(checkpoint, whileRunning);
+    }
+    Files.move(second.resolve(PARTITION.toString()), first.resolve(PARTITION.toString()));
+
+    try (LogDirectories directories =
+        LogDirectories.open(host, first, List.of(first), Fixture.OPTIONS)) {
+      LogDirectory staying = directories.opened().getFirst();
+      assertThat(directories.homeOf(PARTITION, Uuid.ZERO, GONE))
+          .isEqualTo(new Home.Elsewhere(staying.directoryId()));
+      assertThat(openLog(staying).damage().isUnresolved()).isEqualTo(isCrash);
     }
   }
 
