@@ -4,10 +4,13 @@ import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
+import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.metadata.record.PartitionArchiveRecord.StoredObject;
+import io.millrace.protocol.Uuid;
 import io.millrace.tiering.bucket.Damage;
 import io.millrace.tiering.bucket.Inventory;
 import io.millrace.tiering.bucket.StoreFailure;
@@ -59,9 +62,11 @@ public final class Losses {
     return count;
   }
 
-  /// Lists the store at once.
+  /// Lists the store at once. Extents in a borrowed bucket that cannot be listed count as lost:
+  /// that keeps their copies on disk, and lets the uploads go on.
   void checkNow() throws IOException, InterruptedException {
-    var _ = findMissing();
+    Archive archive = context.archive();
+    var _ = findMissing(archive::isBorrowed);
   }
 
   private List<Own> ownPartitions() {
@@ -96,7 +101,7 @@ public final class Losses {
     try {
       if (context.clock().isPast(next)) {
         next = context.clock().deadlineIn(interval.multipliedBy(ROUNDS));
-        int pages = findMissing();
+        int pages = findMissing(_ -> false);
         Duration pause = interval.multipliedBy((long) pages * (missing.isEmpty() ? ROUNDS : 1));
         next = context.clock().deadlineIn(pause).earlier(context.clock().deadlineIn(LONGEST_PAUSE));
         readSome();
@@ -110,13 +115,29 @@ public final class Losses {
 
   /// Returns the number of pages. The catalog is read first, so all its objects were stored before
   /// the listing. An object that was swept meanwhile has left the catalog, so no extent reports it.
-  private int findMissing() throws IOException, InterruptedException {
+  ///
+  /// @param mayBeGone the objects that count as missing if their listing fails
+  private int findMissing(Predicate<StoredObject> mayBeGone)
+      throws IOException, InterruptedException {
     Inventory inventory = new Inventory(context.buckets());
     Map<Extent, String> found = new HashMap<>();
+    Map<Uuid, String> failures = new HashMap<>();
     // A follower keeps its copy of what is lost, since it may have to upload it as the next leader.
     for (Extent each : extentsOf(partitions(partition -> partition.isOn(context.brokerId())))) {
-      if (!each.isSkipped()) {
-        inventory.check(each).ifPresent(problem -> found.put(each, problem.message()));
+      String failure = failures.get(each.stored().archive());
+      try {
+        if (failure == null && !each.isSkipped()) {
+          inventory.check(each).ifPresent(problem -> found.put(each, problem.message()));
+        }
+      } catch (IOException e) {
+        if (!mayBeGone.test(each.stored())) {
+          throw e;
+        }
+        failure = "its bucket cannot be listed: " + e.getMessage();
+        failures.put(each.stored().archive(), failure);
+      }
+      if (failure != null && !each.isSkipped()) {
+        found.put(each, failure);
       }
     }
     missing = found;
@@ -193,7 +214,7 @@ public final class Losses {
     if (!context.ownership().isInForce()) {
       throw new IOException("lost records can be skipped once all nodes are upgraded");
     }
-    var _ = findMissing();
+    var _ = findMissing(_ -> false);
     List<String> lines = new ArrayList<>();
     for (Own own : ownPartitions()) {
       List<Long> lost = new ArrayList<>();

@@ -34,7 +34,7 @@ final class StoreCheck {
 
   private volatile boolean isProbed;
   private boolean isPassed;
-  private volatile boolean wasMissing;
+  private volatile boolean mustList;
 
   StoreCheck(UploadContext context, Losses losses) {
     this.losses = losses;
@@ -44,7 +44,7 @@ final class StoreCheck {
   /// Whether the store may have lost objects that [Losses] does not know of. That includes what an
   /// earlier process has reported. May be called by any task.
   boolean isListingDue() {
-    return wasMissing || (!isProbed && context.catalog().isStoreInDoubt());
+    return mustList || (!isProbed && context.catalog().isStoreInDoubt());
   }
 
   /// Lets the marker of an empty archive be written again, after a failure of the store.
@@ -64,7 +64,7 @@ final class StoreCheck {
     }
     Uuid id = isPassed ? context.archive().state().id() : ensureBegun(bucket);
     if (!hasMarker(bucket, id)) {
-      wasMissing = true;
+      mustList = true;
       throw new IOException(
           "%s lacks %s, so it is not the store of this cluster. Give all nodes the same remote.storage.url, and copy the objects along when it changes. If they are lost for good, create that object with any text"
               .formatted(bucket.address(), Keys.marker(id)));
@@ -77,21 +77,11 @@ final class StoreCheck {
           context.archive().state().id());
     }
     isPassed = true;
-    if (wasMissing) {
-      losses.checkNow();
-      wasMissing = false;
-    } else if (isListingDue()) {
-      tryListing();
-    }
+    mustList = isListingDue();
     isProbed = true;
-  }
-
-  /// The listing includes the buckets of borrowed extents, whose loss must not stop the uploads.
-  private void tryListing() throws InterruptedException {
-    try {
+    if (mustList) {
       losses.checkNow();
-    } catch (IOException e) {
-      LOG.warn("The store is checked for lost objects later: {}", e.getMessage());
+      mustList = false;
     }
   }
 

@@ -8,6 +8,8 @@ import io.millrace.broker.fixture.StoreCluster;
 import io.millrace.client.Client;
 import io.millrace.client.produce.Acks;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.simulator.SimulatedStore;
+import io.millrace.simulator.StoreFaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +62,22 @@ final class LastCopyTest {
       site.pass(Duration.ofSeconds(30));
 
       assertThat(site.log(site.cluster.node(target), "cold").logStartOffset()).isZero();
+      repairAndRead(site);
+    }
+  }
+
+  @Test
+  void localRetentionWaitsWhileTheListingFails() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      fillAndEmptyTheStore(site, 3, "20000");
+
+      site.cluster.nodes().forEach(SimulatedCluster.Node::crash);
+      site.store.write("archives/" + site.archiveId(), new byte[1]);
+      site.store.faults().set(StoreFaults.Fault.DENY, 0.8, SimulatedStore.Request.LIST);
+      site.cluster.nodes().forEach(SimulatedCluster.Node::restart);
+      site.pass(Duration.ofMinutes(2));
+      site.store.faults().heal();
+
       repairAndRead(site);
     }
   }
