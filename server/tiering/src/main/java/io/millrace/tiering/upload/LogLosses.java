@@ -56,7 +56,9 @@ record LogLosses(UploadContext context) {
   /// Reports offsets between a tiered archive and its local log, if the catalog may be that of a
   /// backup of the controllers. Returns false if there are none, or if they have merely expired.
   static boolean reportLaterUploads(
-      PartitionLog log, PartitionArchive archive, long from, long to) {
+      PartitionLog log, PartitionArchive archive, long from, long start) {
+    // DeleteRecords raises the start too, but no segment is deleted while retention is suspended.
+    long to = Math.min(start, log.view().segments().first().baseOffset());
     if (from >= to || !archive.isTiered() || !log.home().health().isRetentionSuspended()) {
       return false;
     }
