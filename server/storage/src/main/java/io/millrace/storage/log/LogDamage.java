@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,7 @@ public final class LogDamage {
   private volatile boolean isUnresolved;
   private volatile boolean isFoundInUse;
   private volatile boolean isUnreadableReported;
+  private volatile @Nullable Boolean hadLostOffsets;
 
   LogDamage(LogView log, Disk disk, Path path, LogRecovery.Findings found) {
     this.log = log;
@@ -46,6 +48,16 @@ public final class LogDamage {
   /// The recovery cases found in the log.
   public Set<RecoveryCase> cases() {
     return cases;
+  }
+
+  /// Whether the log listed lost offsets at the first call. Later calls do not use the disk.
+  public boolean hadLostOffsets() {
+    Boolean known = hadLostOffsets;
+    if (known == null) {
+      known = !lostOffsetsForFollower().isEmpty();
+      hadLostOffsets = known;
+    }
+    return known;
   }
 
   /// Whether acknowledged records may be missing and the loss is still unresolved.

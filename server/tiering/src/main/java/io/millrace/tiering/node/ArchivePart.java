@@ -50,6 +50,7 @@ final class ArchivePart implements Part, ReplicaHook {
   private final RemoteLogs remoteLogs;
   private final Seeding seeding;
   private final Archiver archiver;
+  private final LocalRetention retention;
   private final BackupMaintenance maintenance;
   private final List<Route<?>> routes;
   private final List<Tasks.Task> tasks = new ArrayList<>();
@@ -93,6 +94,7 @@ final class ArchivePart implements Part, ReplicaHook {
               }
             });
     archiver = new Archiver(context, broker.transactions()::settledMs);
+    retention = new LocalRetention(context, archiver::reliableEnd);
     maintenance = new BackupMaintenance(context.ownership(), settings);
     Restore restore =
         new Restore(
@@ -128,7 +130,11 @@ final class ArchivePart implements Part, ReplicaHook {
 
   @Override
   public boolean tryPrepareLeader(Replica replica, Partition placement) throws IOException {
-    return seeding.tryPrepare(replica, placement);
+    boolean isReady = seeding.tryPrepare(replica, placement);
+    if (isReady && context.settings().address().isPresent()) {
+      retention.beforeLeading(replica.log());
+    }
+    return isReady;
   }
 
   private List<String> problems() {
@@ -160,7 +166,6 @@ final class ArchivePart implements Part, ReplicaHook {
       }
       return;
     }
-    LocalRetention retention = new LocalRetention(context, archiver::reliableEnd);
     // Copying and checksums would hold a carrier thread that connections need.
     tasks.add(context.host().tasks().startDedicated("archiver", () -> repeat(archiver::runRound)));
     tasks.add(context.host().tasks().startDedicated("manifests", () -> repeat(maintenance::save)));

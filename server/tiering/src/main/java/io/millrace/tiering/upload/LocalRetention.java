@@ -1,9 +1,12 @@
 package io.millrace.tiering.upload;
 
 import io.millrace.replication.HostedPartition;
+import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
+import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,17 +29,28 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
     List<HostedPartition> hosted = new ArrayList<>(context.partitions().led());
     hosted.addAll(context.partitions().followed());
     for (HostedPartition each : hosted) {
-      RemoteLog remote = each.log().remote();
-      try {
-        if (remote != null && !each.log().isOffline() && !each.log().hangs()) {
-          run(
-              each.log(),
-              remote,
-              policies.computeIfAbsent(each.name().topic(), name -> TopicPolicy.of(context, name)));
-        }
-      } catch (IOException e) {
-        LOG.warn("Cannot delete the uploaded segments of {}: {}", each.name(), e.getMessage());
+      run(
+          each.log(),
+          policies.computeIfAbsent(each.name().topic(), name -> TopicPolicy.of(context, name)));
+    }
+  }
+
+  /// Looks at a replica that is about to lead, so that no consumer skips what only its disk has
+  /// lost.
+  public void beforeLeading(PartitionLog log) {
+    if (log.remote() != null && log.damage().hadLostOffsets()) {
+      run(log, TopicPolicy.of(context, log.partition().topic()));
+    }
+  }
+
+  private void run(PartitionLog log, TopicPolicy policy) {
+    RemoteLog remote = log.remote();
+    try {
+      if (remote != null && !log.isOffline() && !log.hangs()) {
+        run(log, remote, policy);
       }
+    } catch (IOException e) {
+      LOG.warn("Cannot delete the uploaded segments of {}: {}", log.partition(), e.getMessage());
     }
   }
 
@@ -54,7 +68,51 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
       log.reshaping()
           .deleteUploaded(
               policy.localRetention(log.config().retention()), bound, context.clock().wallMs());
+      if (log.damage().hadLostOffsets()) {
+        deleteUpToGaps(log, bound);
+      }
     }
+  }
+
+  /// Readers get only the offsets below the local log from the store, and would skip a gap in it.
+  private void deleteUpToGaps(PartitionLog log, long bound) throws IOException {
+    long start = log.logStartOffset();
+    long end = start;
+    for (OffsetRange lost : log.damage().lostOffsets()) {
+      if (lost.to() <= start) {
+        continue;
+      }
+      long next =
+          log.view().segments().toList().stream()
+              .mapToLong(Segment::baseOffset)
+              .filter(base -> base >= lost.to())
+              .findFirst()
+              .orElse(Math.max(lost.to(), log.logEndOffset()));
+      if (next > bound || hasHoleAt(log, lost)) {
+        break;
+      }
+      end = next;
+    }
+    if (end > start) {
+      var keepNothing =
+          new LogConfig.Retention(
+              true, false, false, -1, 0, log.config().retention().fileDeleteDelayMs());
+      log.reshaping().deleteUploaded(keepNothing, end, context.clock().wallMs());
+    }
+    if (log.logStartOffset() > start) {
+      LOG.warn(
+          "{} has lost records on its disk, so offsets {} to {} are read from the store from now on",
+          log.partition(),
+          start,
+          log.logStartOffset() - 1);
+    }
+  }
+
+  /// Whether records were lost before their upload. An operator may yet restore them on the disk.
+  private boolean hasHoleAt(PartitionLog log, OffsetRange lost) {
+    return context.archive().of(log.topicId(), log.partition().partition()).extents().stream()
+        .flatMap(extent -> extent.holes().stream())
+        .anyMatch(hole -> hole.fromOffset() < lost.to() && lost.from() < hole.toOffset());
   }
 
   /// A truncation drops whole extents, and the local log has to replace them.

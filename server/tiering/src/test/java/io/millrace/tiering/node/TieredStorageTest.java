@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tiered topics in the simulator. The first tests each repeat a fault that Kafka or one of its
 /// plugins has had.
@@ -135,6 +136,35 @@ final class TieredStorageTest {
 
       assertThat(log.home().damages().foundCount()).isOne();
       assertThat(log.logStartOffset()).isZero();
+      assertThat(site.read("cold")).isEqualTo(StoreCluster.values(0, 20));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLocalSegmentThatAStartMissesIsReadFromTheStore(boolean isCrash) {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create(
+          "cold", 1, 1, Map.of("remote.storage.enable", "true", "internal.segment.bytes", "1500"));
+      site.write("cold", 0, 20);
+      site.awaitBackup();
+      site.pass(Duration.ofSeconds(10));
+      SimulatedCluster.Node node = site.leader("cold");
+      var segments = site.log(node, "cold").view().segments();
+      Path file = segments.get(1).file().path();
+      long next = segments.get(2).baseOffset();
+
+      if (isCrash) {
+        node.crash();
+      } else {
+        node.stop();
+        site.await(() -> !node.host().isUp());
+      }
+      node.host().disk().tamper(file, Optional.empty());
+      node.restart();
+      site.await(node::isServing);
+
+      assertThat(site.log(node, "cold").logStartOffset()).isEqualTo(next);
       assertThat(site.read("cold")).isEqualTo(StoreCluster.values(0, 20));
     }
   }
