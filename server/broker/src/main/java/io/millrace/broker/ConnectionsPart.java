@@ -24,6 +24,7 @@ import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.ApiRegistry;
 import io.millrace.listeners.route.Route;
 import io.millrace.listeners.settings.ConnectionSettings;
+import io.millrace.listeners.tunnel.Tunnels;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The connections of a node. Other nodes are accepted first, and clients once all parts have
 /// started.
-final class ConnectionsPart implements Part {
+final class ConnectionsPart implements Part, Tunnels.LocalServer {
   private final Node node;
   private final ControllerPart controller;
 
@@ -135,12 +136,18 @@ final class ConnectionsPart implements Part {
   }
 
   /// Serves a connection within this process. It gets the addresses of the inter-broker listener.
-  void adopt(Net.Connection connection, Principal user) throws IOException {
+  @Override
+  public void adopt(Net.Connection connection, Principal user) throws IOException {
     server.adopt(
         node.config().network().interBroker(),
         connection,
         user,
         Objects.requireNonNull(clientApis));
+  }
+
+  @Override
+  public Optional<String> shortage() {
+    return server.shortage(node.config().network().interBroker());
   }
 
   Authentication authentication() {

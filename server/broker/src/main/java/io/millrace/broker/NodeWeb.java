@@ -131,7 +131,7 @@ final class NodeWeb {
             node.host(),
             connections.interBrokerEndpoint(),
             () -> metadata.committed().brokers().size() <= 1,
-            connections::adopt,
+            connections,
             new Tunnels.Peers(
                 net.of(brokers, "connections to other nodes"),
                 brokers.sasl().flatMap(SaslSettings::own),

@@ -231,10 +231,7 @@ public final class UserClients {
       Entry entry = entries.get(key);
       if (entry == null) {
         makeRoom();
-        entry =
-            new Entry(
-                connector.connect(user, address, 32 << 20),
-                connector.connect(user, address, 512 << 10));
+        entry = connect(user, address);
         entries.put(key, entry);
       }
       entry.leases++;
@@ -245,6 +242,16 @@ public final class UserClients {
       return new Lease(entry, user);
     } finally {
       lock.unlock();
+    }
+  }
+
+  private Entry connect(Authenticator.Identity user, String address) {
+    Client client = connector.connect(user, address, 32 << 20);
+    try {
+      return new Entry(client, connector.connect(user, address, 512 << 10));
+    } catch (HttpError e) {
+      client.close();
+      throw e;
     }
   }
 

@@ -293,6 +293,16 @@ public final class SocketServer {
             listener, () -> AuthenticationSession.of(user), apis, Peers.IN_PROCESS));
   }
 
+  /// Why a listener has no room for another client; empty if it has.
+  public Optional<String> shortage(String listener) {
+    lock.lock();
+    try {
+      return admission.shortage(listener);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private void accept(Net.Listener listener, ListenerContext entrance) throws InterruptedException {
     while (true) {
       try {

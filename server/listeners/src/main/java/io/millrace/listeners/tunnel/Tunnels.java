@@ -8,6 +8,8 @@ import io.millrace.host.Disk;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.http.Authenticator;
+import io.millrace.http.HttpError;
+import io.millrace.http.HttpReply;
 import io.millrace.listeners.login.Principal;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.AssumeUserRequest;
@@ -31,6 +33,9 @@ public final class Tunnels {
   /// Serves a connection whose user is known.
   public interface LocalServer {
     void adopt(Net.Connection connection, Principal user) throws IOException;
+
+    /// Why no further connection can be served now; empty if one can.
+    Optional<String> shortage();
   }
 
   /// How this node connects to other brokers.
@@ -56,7 +61,13 @@ public final class Tunnels {
     this.peers = peers;
   }
 
+  /// Throws [HttpError] if this broker is full: a client would otherwise retry until its timeout.
   public Authenticator.Tunnel of(Principal user, String address) {
+    Optional<String> shortage = local.shortage();
+    if (shortage.isPresent()) {
+      throw HttpError.temporary(
+          HttpReply.UNAVAILABLE, "This broker takes no more connections: " + shortage.get() + ".");
+    }
     return new Authenticator.Tunnel(
         connector(
             (broker, deadline) -> {
