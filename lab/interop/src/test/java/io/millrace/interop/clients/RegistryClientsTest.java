@@ -70,7 +70,7 @@ final class RegistryClientsTest {
       CLUSTER.createTopic(
           format, List.of(List.of(1, 2, 3)), Map.of("value.schema.validation", validation));
     }
-    assertThat(new ConfluentClient(url(1)).register(":.test:json-value", "json", 2)).isEqualTo(1);
+    assertThat(registerFirst(new ConfluentClient(url(1)))).isEqualTo(1);
     int leader = CLUSTER.view().leader("_schemas", 0);
     // The leader comes first, so that the clients have to turn to another node after the kill.
     String urls =
@@ -97,6 +97,20 @@ final class RegistryClientsTest {
       }
     }
     assertThat(new ConfluentClient(url(leader)).register(":.test:late", "avro", 2)).isEqualTo(3);
+  }
+
+  /// The first registration creates the registry's topic. On a busy machine that can outlast a
+  /// call.
+  private static int registerFirst(ConfluentClient client) throws Exception {
+    while (true) {
+      try {
+        return client.register(":.test:json-value", "json", 2);
+      } catch (RestClientException e) {
+        if (e.getStatus() < 500) {
+          throw e;
+        }
+      }
+    }
   }
 
   private static String url(int node) {
