@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import io.millrace.cli.kafka.KafkaTools;
+import io.millrace.cli.log.DetachedOutput;
 import io.millrace.cli.log.LineLogging;
 import io.millrace.cli.stored.LogVerify;
 import io.millrace.cli.text.StandardOutput;
@@ -35,6 +36,9 @@ public final class Millrace {
     System.setProperty("org.fusesource.jansi.Ansi.disable", "true");
     System.setProperty("slf4j.internal.verbosity", "WARN");
     nameSelectors();
+    if (args.length > 0 && args[0].equals("server")) {
+      DetachedOutput.replaceStandardError();
+    }
     List<String> typed;
     try {
       typed = Arguments.asTyped(List.of(args));
@@ -44,6 +48,7 @@ public final class Millrace {
       return;
     }
     int exitCode = run(typed);
+    DetachedOutput.drainStandardError();
     if (ClientCommands.isClientCommand(List.of(args)) || isAboutMillrace(args)) {
       // Nothing needs cleaning up, and an orderly exit takes 200 ms.
       System.out.flush();

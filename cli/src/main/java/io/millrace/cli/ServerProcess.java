@@ -3,6 +3,7 @@ package io.millrace.cli;
 import io.millrace.broker.BrokerServer;
 import io.millrace.cli.console.NodeApplication;
 import io.millrace.cli.environment.ImageVariables;
+import io.millrace.cli.log.DetachedOutput;
 import io.millrace.config.BrokerConfig;
 import io.millrace.config.Listener;
 import io.millrace.host.Host;
@@ -89,7 +90,7 @@ final class ServerProcess {
   private static int explain(Throwable failure, boolean rejoins) {
     if (isOutOfHeap(failure)) {
       reportOutOfHeap();
-      Runtime.getRuntime().halt(Millrace.BUG);
+      halt(Millrace.BUG);
     }
     return StartFailure.explain(failure)
         .map(
@@ -202,20 +203,20 @@ final class ServerProcess {
       host.tasks().startDedicated("stop limit", this::endLater);
       start.cancel();
     }
-    Runtime.getRuntime().halt(stopBroker());
+    halt(stopBroker());
   }
 
   private void endIfDiskHangs() throws InterruptedException {
     LOG.error(
         "The stop cannot finish, because the disk of log directory {} hangs. The process ends, and the next start recovers",
         broker.awaitHungDirectory(HUNG_STOP_LIMIT));
-    Runtime.getRuntime().halt(Millrace.BUG);
+    halt(Millrace.BUG);
   }
 
   private void endLater() throws InterruptedException {
     host.clock().sleep(STARTING_LIMIT);
     LOG.info("Stopped in the middle of the start");
-    Runtime.getRuntime().halt(Millrace.OK);
+    halt(Millrace.OK);
   }
 
   private int stopBroker() {
@@ -269,7 +270,7 @@ final class ServerProcess {
             "Task {} failed; the process ends. This is a bug; please report it.", task, failure);
       }
     } finally {
-      Runtime.getRuntime().halt(Millrace.BUG);
+      halt(Millrace.BUG);
     }
   }
 
@@ -286,5 +287,13 @@ final class ServerProcess {
   private static void reportOutOfHeap() {
     System.err.write(OUT_OF_HEAP, 0, OUT_OF_HEAP.length);
     System.err.flush();
+  }
+
+  private static void halt(int exitCode) {
+    try {
+      DetachedOutput.drainStandardError();
+    } finally {
+      Runtime.getRuntime().halt(exitCode);
+    }
   }
 }
