@@ -99,6 +99,7 @@ public final class SecureNet {
               LOG::warn,
               names(security),
               peerCheck(stores.listener()));
+      tls.checkFilesOn(host.tasks());
       checkPeers(tls, stores.listener());
       known.add(new Encrypted(stores, security.protocol(), settings, tls));
       return Optional.of(tls);

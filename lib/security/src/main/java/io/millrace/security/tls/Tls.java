@@ -5,6 +5,7 @@ import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
 import io.millrace.host.Http;
 import io.millrace.host.Net;
+import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class Tls {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
+  /// How long a new connection waits for a check that runs on another task.
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
+
   /// How long before a certificate expires the daily warnings begin.
   private static final Duration EXPIRY_WARNING = Duration.ofDays(21);
 
@@ -44,16 +49,19 @@ public final class Tls {
   private final Optional<PeerCheck> peers;
   private final ScratchBuffers buffers = new ScratchBuffers();
 
-  /// Held by the task that checks the files for changes. Also guards the next four fields.
+  /// Held by the task that checks the files for changes. Also guards the next three fields.
   private final ReentrantLock looking = new ReentrantLock();
 
-  private Deadline nextCheck;
   private Deadline nextExpiryWarning;
   private Material seen;
 
   /// The context built from `seen`, if other nodes would reject it. It is rechecked, since it may
   /// become valid.
   private @Nullable TlsContext refused;
+
+  private final AtomicBoolean isChecking = new AtomicBoolean();
+  private volatile Deadline nextCheck;
+  private volatile @Nullable Tasks checkers;
 
   /// Only the stores in it ever change.
   private volatile TlsSettings settings;
@@ -238,18 +246,61 @@ public final class Tls {
     }
   }
 
+  /// From now on, the files are checked on a task of their own. If their file system hangs, new
+  /// connections use what was read before.
+  public void checkFilesOn(Tasks tasks) {
+    checkers = tasks;
+  }
+
   private TlsContext context() {
-    if (looking.tryLock()) {
-      try {
-        if (clock.isPast(nextCheck)) {
-          checkFiles();
-          nextCheck = clock.deadlineIn(CHECK_INTERVAL);
-        }
-      } finally {
-        looking.unlock();
+    if (clock.isPast(nextCheck) && isChecking.compareAndSet(false, true)) {
+      Tasks tasks = checkers;
+      if (tasks == null) {
+        check();
+      } else {
+        awaitCheck(tasks);
       }
     }
     return current;
+  }
+
+  private void check() {
+    try {
+      reload();
+    } finally {
+      nextCheck = clock.deadlineIn(CHECK_INTERVAL);
+      isChecking.set(false);
+    }
+  }
+
+  private void awaitCheck(Tasks tasks) {
+    StopSignal checked = new StopSignal(clock);
+    try {
+      tasks.startDedicated(
+          "key check",
+          () -> {
+            check();
+            checked.give();
+          });
+    } catch (OutOfMemoryError e) {
+      isChecking.set(false); // No thread is left, so a later connection tries again.
+      return;
+    }
+    try {
+      if (!checked.await(clock.deadlineIn(CHECK_TIMEOUT))) {
+        warnUnusable(
+            new TlsException(
+                "The file system of %s does not respond"
+                    .formatted(
+                        settings
+                            .own()
+                            .or(settings::trusted)
+                            .map(Object::toString)
+                            .orElse("the keys"))));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void checkFiles() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
+import io.millrace.host.ForwardingDisk;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.host.Tasks;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
@@ -345,6 +347,32 @@ class TlsTest {
       assertThat(tls.expiry()).isPresent();
     }
     assertThat(warnings).singleElement().asString().startsWith(file + " has no private key");
+  }
+
+  @Test
+  void keysOnAFileSystemThatHangsStayInUse(@TempDir Path directory) throws Exception {
+    Path file = Files.copy(TestKeys.file("server.pem"), directory.resolve("server.pem"));
+    Semaphore opens = new Semaphore(1);
+    Disk hanging =
+        new ForwardingDisk(host.disk()) {
+          @Override
+          public File openReadOnly(Path path) throws IOException {
+            if (path.equals(file)) {
+              opens.acquireUninterruptibly();
+            }
+            return super.openReadOnly(path);
+          }
+        };
+    Tls tls = new Tls(hanging, host.clock(), SERVER.withOwn(StoreSource.pem(file)), warnings::add);
+    tls.checkFilesOn(host.tasks());
+
+    while (warnings.isEmpty()) {
+      host.clock().sleep(Duration.ofMillis(50));
+      assertThat(tls.expiry()).isPresent();
+    }
+
+    assertThat(tls.expiry()).isPresent();
+    assertThat(warnings).singleElement().asString().contains(file + " does not respond");
   }
 
   private static Clock clockAt(AtomicLong seconds) {
