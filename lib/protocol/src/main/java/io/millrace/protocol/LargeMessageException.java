@@ -6,7 +6,7 @@ package io.millrace.protocol;
 public final class LargeMessageException extends MalformedMessageException {
   private static final long serialVersionUID = 1L;
 
-  LargeMessageException(String message) {
+  public LargeMessageException(String message) {
     super(message);
   }
 }

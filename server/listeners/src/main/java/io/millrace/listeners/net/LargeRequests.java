@@ -26,7 +26,7 @@ final class LargeRequests {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /// How long most clients take to accept a response.
-  private static final Duration SENDING = Duration.ofSeconds(2);
+  static final Duration SENDING = Duration.ofSeconds(2);
 
   private static final int PART_OF_HEAP = 8;
 

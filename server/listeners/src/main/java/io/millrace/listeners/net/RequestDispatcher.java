@@ -66,6 +66,9 @@ final class RequestDispatcher {
   /// The heap that the reply to the current request may keep while it waits.
   private long keptBytes;
 
+  /// Whether the current request is one of the [ExpandingRequests].
+  private boolean isExpanding;
+
   RequestDispatcher(
       ApiRegistry apis,
       Caller caller,
@@ -151,7 +154,13 @@ final class RequestDispatcher {
     try {
       Reply reply = handle(request, large.maxBytes(), false);
       large.handled(turn.get());
-      return answer(request, reply);
+      boolean isNext = responses.isIdle();
+      boolean goesOn = answer(request, reply);
+      if (goesOn && isExpanding && isNext) {
+        // Another task may still have to encode the response.
+        var _ = responses.drainWithin(LargeRequests.SENDING);
+      }
+      return goesOn;
     } catch (LargeMessageException e) {
       LOG.info(
           "A {} request from {} is too large: {}", request.api(), caller.address(), e.getMessage());
@@ -192,6 +201,10 @@ final class RequestDispatcher {
             request,
             () -> {
               ApiMessage body = api.readRequest(reader, version);
+              isExpanding = ExpandingRequests.asksForMuch(body);
+              if (isExpanding && heapLimit == LargeRequests.SMALL_BYTES && mayWait) {
+                throw new LargeMessageException("it asks for a large response");
+              }
               // Produce counts its replies itself, and fetches have their own limits.
               boolean keepsRequest = api != ApiKey.PRODUCE && api != ApiKey.FETCH;
               keptBytes = keepsRequest ? COPIES_OF_REQUEST * reader.heapBytes() : 0;

@@ -19,9 +19,11 @@ import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsResul
 import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsSynonym;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +34,22 @@ import org.jspecify.annotations.Nullable;
 /// Versions: 1 has the source of a value and, on request, its synonyms; 3 adds the type and, on
 /// request, the documentation; 4 is the first flexible one.
 public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequest> {
+  /// The encoded size of a setting or synonym, and the heap of its object, both without text.
+  private static final int ENCODED_BYTES = 12;
+
+  private static final int OBJECT_BYTES = 64;
+
   private final ClusterMetadata metadata;
   private final ConfigDescriber describer;
+  private final long maxResponseBytes;
 
-  public DescribeConfigsHandler(ClusterMetadata metadata, ConfigDescriber describer) {
+  /// Topics with the same settings share their description.
+  private record TopicSettings(Map<String, String> own, @Nullable List<String> wanted) {}
+
+  /// @param maxResponseBytes the heap that a response may take
+  public DescribeConfigsHandler(
+      ClusterMetadata metadata, ConfigDescriber describer, long maxResponseBytes) {
+    this.maxResponseBytes = maxResponseBytes;
     this.metadata = metadata;
     this.describer = describer;
   }
@@ -49,19 +63,59 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
   public Reply handle(DescribeConfigsRequest request, RequestContext context) {
     ClusterImage now = metadata.committed();
     List<DescribeConfigsResult> results = new ArrayList<>();
+    Map<TopicSettings, List<DescribeConfigsResourceResult>> shared = new HashMap<>();
+    Outcome tooLarge =
+        invalid(
+            "The response exceeds %d MB (--heap). Describe fewer resources at a time"
+                .formatted(maxResponseBytes >> 20));
+    long bytes = 0;
     // A small request that repeats a resource could otherwise fill the heap.
     for (DescribeConfigsResource resource : new LinkedHashSet<>(request.resources())) {
-      Outcome outcome = check(now, resource);
+      Outcome outcome = bytes > maxResponseBytes ? tooLarge : check(now, resource);
+      List<DescribeConfigsResourceResult> configs = List.of();
+      if (outcome.isDone()) {
+        TopicSettings key = sharedKey(now, resource);
+        var known = key == null ? null : shared.get(key);
+        configs = known != null ? known : configs(now, resource, request);
+        if (key != null) {
+          shared.put(key, configs);
+        }
+        bytes += sizeOf(configs, known != null ? ENCODED_BYTES : ENCODED_BYTES + OBJECT_BYTES);
+      }
       results.add(
           DescribeConfigsResult.builder()
               .errorCode(outcome.error().code())
               .errorMessage(outcome.isDone() ? null : outcome.message())
               .resourceType(resource.resourceType())
               .resourceName(resource.resourceName())
-              .configs(outcome.isDone() ? configs(now, resource, request) : List.of())
+              .configs(configs)
               .build());
     }
     return new Reply.Now(DescribeConfigsResponse.builder().results(results).build());
+  }
+
+  private static @Nullable TopicSettings sharedKey(
+      ClusterImage now, DescribeConfigsResource resource) {
+    return ConfigResource.Type.forId(resource.resourceType()) == ConfigResource.Type.TOPIC
+        ? new TopicSettings(
+            now.config(ConfigResource.topic(resource.resourceName())), resource.configurationKeys())
+        : null;
+  }
+
+  private static long sizeOf(List<DescribeConfigsResourceResult> configs, int bytesEach) {
+    long bytes = 0;
+    for (DescribeConfigsResourceResult each : configs) {
+      bytes +=
+          bytesEach + length(each.name()) + length(each.value()) + length(each.documentation());
+      for (DescribeConfigsSynonym synonym : each.synonyms()) {
+        bytes += bytesEach + length(synonym.name()) + length(synonym.value());
+      }
+    }
+    return bytes;
+  }
+
+  private static int length(@Nullable String text) {
+    return text == null ? 0 : text.length();
   }
 
   private Outcome check(ClusterImage now, DescribeConfigsResource resource) {

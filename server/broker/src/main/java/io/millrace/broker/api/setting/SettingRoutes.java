@@ -38,7 +38,9 @@ public final class SettingRoutes {
     describe =
         latest.before(
             new Route<>(
-                new DescribeConfigsHandler(local.metadata(), describer), SettingGuards::describe));
+                new DescribeConfigsHandler(
+                    local.metadata(), describer, Runtime.getRuntime().maxMemory() / 8),
+                SettingGuards::describe));
     alter =
         new Route<>(new AlterConfigsHandler(local.runtime(), local.clock()), SettingGuards::alter);
     alterIncrementally =
