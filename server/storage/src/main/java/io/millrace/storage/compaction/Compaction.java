@@ -320,16 +320,24 @@ final class Compaction {
     } else {
       isExpired &= DirtyPart.isPastRetention(config, batch.maxTimestamp(), nowMs);
       boolean areTombstonesOver = isBeyondHorizon(batch);
+      long expiredTo = isExpired ? log.reshaping().holds().tombstonesFrom() : 0;
       // The time of a tombstone begins when the values that it deletes are gone.
       long horizon = batch.lastOffset() < mapped ? horizon() : RecordBatches.NO_TIMESTAMP;
       kept =
-          filter.keep(batch, record -> stays(record, latest, mapped, areTombstonesOver), horizon);
+          filter.keep(
+              batch,
+              record -> stays(record, latest, mapped, areTombstonesOver, expiredTo),
+              horizon);
     }
     return isNeeded || BatchHeader.recordCount(kept, kept.position()) > 0 ? kept : null;
   }
 
   private boolean stays(
-      RecordCursor record, LatestOffsets latest, long mapped, boolean areTombstonesOver) {
+      RecordCursor record,
+      LatestOffsets latest,
+      long mapped,
+      boolean areTombstonesOver,
+      long expiredTo) {
     if (record.offset() >= mapped || record.offset() == lastOffset) {
       return true;
     }
@@ -338,12 +346,11 @@ final class Compaction {
         record.hasKey()
             && record.offset()
                 >= latest.get(record.buffer(), record.keyPosition(), record.keySize());
-    if (!isLatest || record.hasValue()) {
-      return isLatest && !isExpired;
+    if (!isLatest) {
+      return false;
     }
-    // An expired tombstone may have deleted a value with a later timestamp, which a copy still has.
-    if (areTombstonesOver
-        || (isExpired && record.offset() < log.reshaping().holds().tombstonesFrom())) {
+    // An expired record may have replaced a value with a later timestamp, which a copy still has.
+    if ((areTombstonesOver && !record.hasValue()) || record.offset() < expiredTo) {
       purgedTo = record.offset() + 1;
       return false;
     }

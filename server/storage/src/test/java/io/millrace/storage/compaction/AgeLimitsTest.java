@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The age limits of compacted logs, with the background tasks running in simulated time.
@@ -95,13 +96,16 @@ class AgeLimitsTest {
     assertThat(contents()).doesNotContainKey("once").containsKeys("later", "busy");
   }
 
-  /// A copy that has the value must get the tombstone, or be made again.
-  @Test
-  void aTombstonePastTheRetentionWaitsForCopiesAndCountsAsPurged() throws IOException {
+  /// A copy that has the value must get its successor, or be made again.
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "new address")
+  void aRecordPastTheRetentionWaitsForCopiesAndCountsAsPurged(@Nullable String value)
+      throws IOException {
     start(retention(600_000, 1_000));
     log().reshaping().holds().put("copy", () -> 1);
     put("ann", "address");
-    put("ann", null, -3_000_000);
+    put("ann", value, -3_000_000);
     put("bob", "address");
     stayBusy(40);
     pass(20);
