@@ -736,14 +736,7 @@ public final class LogDirectory implements Closeable {
     noteUntracedDeletions();
     Checkpoints.Next last = checkpoints.beginLast();
     home.deletions().runAll(); // frees space
-    boolean isComplete = true;
-    for (PartitionLog log : logs()) {
-      if (isFailed()) {
-        log.abandon();
-      } else {
-        isComplete &= isClosed(log, last);
-      }
-    }
+    boolean isComplete = LogClosings.closeAll(home, logs(), last);
     if (!isFailed() && isComplete) {
       try {
         checkpoints.writeLast(last);
@@ -764,17 +757,6 @@ public final class LogDirectory implements Closeable {
       }
     } catch (IOException e) {
       home.failure().happen(e);
-    }
-  }
-
-  private static boolean isClosed(PartitionLog log, Checkpoints.Next last) throws IOException {
-    try {
-      last.add(log.close());
-      return true;
-    } catch (DiskFullException e) {
-      LOG.warn("{}; the next start may take longer", e.getMessage());
-      log.abandon();
-      return false;
     }
   }
 }

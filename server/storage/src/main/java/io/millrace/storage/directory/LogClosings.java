@@ -1,0 +1,65 @@
+package io.millrace.storage.directory;
+
+import io.millrace.host.DiskFullException;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.storage.checkpoint.CheckpointedLog;
+import io.millrace.storage.checkpoint.Checkpoints;
+import io.millrace.storage.file.Helpers;
+import io.millrace.storage.log.LogHome;
+import io.millrace.storage.log.PartitionLog;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Closes the logs of a directory, many at the same time, because each takes several fsyncs.
+final class LogClosings {
+  private static final Logger LOG = LoggerFactory.getLogger(LogClosings.class);
+  private static final int MAX_HELPERS = 15;
+  private static final int LOGS_PER_HELPER = 16;
+
+  private final LogHome home;
+  private final Map<TopicPartition, CheckpointedLog> closed = new ConcurrentSkipListMap<>();
+
+  private LogClosings(LogHome home) {
+    this.home = home;
+  }
+
+  /// Adds the states of the logs to the last checkpoint. Returns whether all were closed cleanly.
+  static boolean closeAll(LogHome home, List<PartitionLog> logs, Checkpoints.Next last)
+      throws IOException {
+    LogClosings closings = new LogClosings(home);
+    AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
+    Helpers helpers =
+        new Helpers(home.host().tasks(), "log-closing-", e -> failure.compareAndSet(null, e));
+    helpers
+        .begin(
+            logs.stream().<Helpers.Job>map(log -> () -> closings.close(log)).toList(),
+            Math.min(MAX_HELPERS, logs.size() / LOGS_PER_HELPER))
+        .finish();
+    helpers.stop();
+    IOException first = failure.get();
+    if (first != null) {
+      throw first;
+    }
+    closings.closed.values().forEach(last::add);
+    return closings.closed.size() == logs.size();
+  }
+
+  private void close(PartitionLog log) throws IOException {
+    if (home.failure().hasHappened()) {
+      log.abandon();
+      return;
+    }
+    try {
+      closed.put(log.partition(), log.close());
+    } catch (DiskFullException e) {
+      LOG.warn("{}; the next start may take longer", e.getMessage());
+      log.abandon();
+    }
+  }
+}
