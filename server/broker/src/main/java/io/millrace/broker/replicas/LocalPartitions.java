@@ -121,6 +121,7 @@ public final class LocalPartitions implements ImageListener {
             .forgetMissing(
                 name -> image.partition(name).filter(each -> !each.isOn(brokerId)).isPresent());
         storage.directories().setAsideStrays(name -> isKnown(delta.after(), name));
+        storage.directories().forgetOfflineDisks();
       } catch (IOException e) {
         LOG.error("Cannot set aside stray logs: {}", e.getMessage());
       }

@@ -11,6 +11,9 @@ import java.util.Optional;
 final class CleanShutdown {
   static final String FILE = "millrace-clean-shutdown";
 
+  /// Says that another directory of the node was offline at the last stop.
+  private static final String OTHER_OFFLINE = "millrace-other-disk-offline";
+
   /// No epoch.
   static final long NONE = -1;
 
@@ -38,5 +41,17 @@ final class CleanShutdown {
     } catch (NumberFormatException e) {
       return NONE;
     }
+  }
+
+  static void noteOthers(Disk disk, Path directory, boolean isAnyOffline) throws IOException {
+    if (isAnyOffline) {
+      SmallFile.replace(disk, directory.resolve(OTHER_OFFLINE), "");
+    } else {
+      disk.delete(directory.resolve(OTHER_OFFLINE));
+    }
+  }
+
+  static boolean wasOtherOffline(Disk disk, Path directory) throws IOException {
+    return disk.exists(directory.resolve(OTHER_OFFLINE));
   }
 }

@@ -393,7 +393,7 @@ public final class LogDirectories implements Closeable {
             && !assigned.isZero()
             && !assigned.equals(LOST)
             && !assigned.equals(ABSENT)) {
-          directory.noteOriginGone(partition, online.stream().anyMatch(LogDirectory::followsCrash));
+          directory.noteOriginGone(partition, followsUncleanStop());
         }
         return new Home.Elsewhere(directory.directoryId()); // B, D
       }
@@ -410,6 +410,17 @@ public final class LogDirectories implements Closeable {
     }
     return new Home.Elsewhere(
         chosen.computeIfAbsent(partition, _ -> emptiest(online)).directoryId()); // D
+  }
+
+  private boolean followsUncleanStop() {
+    return opened.stream().anyMatch(LogDirectory::followsUncleanStop);
+  }
+
+  /// Forgets that disks were offline at the last stop, once all replicas have been located.
+  public void forgetOfflineDisks() throws IOException {
+    for (LogDirectory directory : online()) {
+      directory.forgetOtherOffline();
+    }
   }
 
   private LogDirectory emptiest(List<LogDirectory> online) {
@@ -511,7 +522,14 @@ public final class LogDirectories implements Closeable {
   /// Closes all directories cleanly, each as far as it still works.
   @Override
   public void close() throws IOException {
-    List<IOException> failures = closeAll(all());
+    List<IOException> failures = new ArrayList<>();
+    for (LogDirectory directory : all()) {
+      // Another directory may have failed in its own close.
+      if (!failedIds().isEmpty() || (!unopened.isEmpty() && followsUncleanStop())) {
+        directory.noteOtherOffline();
+      }
+      failures.addAll(closeAll(List.of(directory)));
+    }
     if (!failures.isEmpty()) {
       throw new IOException(
           "not all log directories were closed cleanly: "

@@ -94,6 +94,8 @@ public final class LogDirectory implements Closeable {
   private volatile long cleanShutdownEpoch = CleanShutdown.NONE;
   private volatile long closingEpoch = CleanShutdown.NONE;
   private volatile boolean requiresReplicas;
+  private volatile boolean hasOfflineMark;
+  private volatile boolean followsUncleanStop;
 
   /// The host as the logs see it, and the layer of its disk that counts calls.
   private record Disks(Host host, WatchedDisk watched) {
@@ -260,6 +262,9 @@ public final class LogDirectory implements Closeable {
     rollback.load();
     cleanShutdownEpoch = CleanShutdown.take(disk, path);
     closingEpoch = cleanShutdownEpoch;
+    hasOfflineMark = CleanShutdown.wasOtherOffline(disk, path);
+    boolean wasUsed = checkpoints.wereLogsOpen() || stamp.get() >= 0;
+    followsUncleanStop = hasOfflineMark || (wasUsed && cleanShutdownEpoch == CleanShutdown.NONE);
     // The last process may have been killed before it made its changes durable.
     disk.forceDirectory(path);
     boolean holdsPartitions = false;
@@ -506,15 +511,32 @@ public final class LogDirectory implements Closeable {
   }
 
   /// Notes that the metadata has a log of this directory on a disk that the node no longer has.
-  void noteOriginGone(TopicPartition partition, boolean followsCrash) throws IOException {
+  void noteOriginGone(TopicPartition partition, boolean wasUnclean) throws IOException {
     if (!logs.containsKey(partition) && checkpoints.state(partition) == null) {
-      moved().noteOriginGone(partition, followsCrash);
+      moved().noteOriginGone(partition, wasUnclean);
     }
   }
 
-  /// Whether the last process has left logs open here. False for a new directory.
-  boolean followsCrash() {
-    return cleanShutdownEpoch == CleanShutdown.NONE && checkpoints.wereLogsOpen();
+  /// Whether the last process has left records in a journal, here or in another directory.
+  boolean followsUncleanStop() {
+    return followsUncleanStop;
+  }
+
+  /// Records that another directory of the node is not closed cleanly, because it is offline.
+  void noteOtherOffline() {
+    try {
+      if (!isFailed()) {
+        CleanShutdown.noteOthers(disk, path, true);
+      }
+    } catch (IOException e) {
+      LOG.warn("Cannot note in {} that another disk is offline: {}", path, e.getMessage());
+    }
+  }
+
+  void forgetOtherOffline() throws IOException {
+    if (hasOfflineMark) {
+      CleanShutdown.noteOthers(disk, path, false);
+    }
   }
 
   /// Whether the log of a partition is here, open or not.

@@ -85,21 +85,21 @@ final class MovedLogs {
     }
   }
 
-  /// Reports a log that has come from a disk which the node no longer has. After a crash, the
-  /// journal on that disk had its last records.
-  void noteOriginGone(TopicPartition partition, boolean followsCrash) throws IOException {
+  /// Reports a log that has come from a disk which the node no longer has. After a crash or its
+  /// failure, the journal on that disk had its last records.
+  void noteOriginGone(TopicPartition partition, boolean wasUnclean) throws IOException {
     if (withoutOrigin.contains(partition)) {
       return;
     }
     Path log = path.resolve(partition.toString());
-    if (followsCrash) {
+    if (wasUnclean) {
       JournalLoss.OF_END.addTo(home.host().disk(), log);
       LOG.error(
-          "{} was moved here after an unclean stop, without the journal of its earlier disk. Its last records may be missing",
+          "{} was moved here after a crash or a disk failure, without the journal of its earlier disk. Its last records may be missing",
           log);
     } else {
       LOG.warn(
-          "{} was moved here from a disk that this node no longer has. If that disk had failed or was not stopped cleanly, the last records are missing",
+          "{} was moved here from a disk that this node no longer has. If that disk was not stopped cleanly, the last records are missing",
           log);
     }
     withoutOrigin.add(partition);

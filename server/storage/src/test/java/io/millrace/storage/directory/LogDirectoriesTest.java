@@ -121,8 +121,8 @@ final class LogDirectoriesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aLogFromADiskThatWasGivenUpIsWholeOnlyAfterACleanStop(boolean isCrash) throws IOException {
+  @ValueSource(strings = {"clean", "crash", "failure"})
+  void aLogFromADiskThatWasGivenUpIsWholeOnlyAfterACleanStop(String end) throws IOException {
     Path checkpoint = first.resolve(DirectoryCheckpoint.FILE);
     byte[] whileRunning;
     try (LogDirectories directories = open()) {
@@ -131,9 +131,13 @@ final class LogDirectoriesTest {
           staying.openLog(new TopicPartition("other", 0), GONE, Fixture.CONFIG), batch(1, 10, 1));
       staying.checkpoint();
       whileRunning = Files.readAllBytes(checkpoint);
-      append(openLog(directories.opened().getLast()), batch(1, 10, 1));
+      LogDirectory leaving = directories.opened().getLast();
+      append(openLog(leaving), batch(1, 10, 1));
+      if (end.equals("failure")) {
+        leaving.home().failure().happen(new IOException("EIO"));
+      }
     }
-    if (isCrash) {
+    if (end.equals("crash")) {
       Files.write(checkpoint, whileRunning);
     }
     Files.move(second.resolve(PARTITION.toString()), first.resolve(PARTITION.toString()));
@@ -143,7 +147,7 @@ final class LogDirectoriesTest {
       LogDirectory staying = directories.opened().getFirst();
       assertThat(directories.homeOf(PARTITION, Uuid.ZERO, GONE))
           .isEqualTo(new Home.Elsewhere(staying.directoryId()));
-      assertThat(openLog(staying).damage().isUnresolved()).isEqualTo(isCrash);
+      assertThat(openLog(staying).damage().isUnresolved()).isEqualTo(!end.equals("clean"));
     }
   }
 
