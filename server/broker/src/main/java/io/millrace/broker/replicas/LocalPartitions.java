@@ -62,9 +62,13 @@ public final class LocalPartitions implements ImageListener {
   private final Set<TopicPartition> unreadable = new HashSet<>();
 
   /// Other replicas whose logs could not be opened, because the disk is full or hangs, or because
-  /// it has errors and no other replica has all committed records; and leaders that wait for the
-  /// object store. They are retried with the next image.
+  /// it has errors and no other replica has all committed records; leaders that wait for the object
+  /// store; and namesakes of logs that are being deleted. They are retried with the next image.
   private final Set<TopicPartition> unopened = new TreeSet<>();
+
+  /// Replicas that may have a log in two directories, after a move that has failed. They get no
+  /// role until the metadata names the one in use, because a start would take the other.
+  private final Set<TopicPartition> unsettled = new HashSet<>();
 
   /// The topic ids of logs that were found here, although the metadata has them on other brokers.
   private final Map<TopicPartition, Uuid> leftOver = new TreeMap<>();
@@ -503,7 +507,7 @@ public final class LocalPartitions implements ImageListener {
       return Optional.empty();
     }
     if (replica != null) {
-      return Optional.of(home(name, replica, assigned));
+      return home(name, replica, assigned);
     }
     if (unreadable.contains(name) && !isOnlyComplete(placement)) {
       return Optional.empty();
@@ -520,12 +524,12 @@ public final class LocalPartitions implements ImageListener {
 
   /// The directory of a replica that is in use. If the metadata names another and the replica was
   /// moved there, this swaps the logs.
-  private LogDirectory home(TopicPartition name, Replica replica, Uuid assigned)
+  private Optional<LogDirectory> home(TopicPartition name, Replica replica, Uuid assigned)
       throws LogDirectoryHangsException {
     PartitionLog log = replica.log();
     if (storage.moves().isEnding(name) || storage.moves().tryEnd(log, assigned)) {
       roles.end(name);
-      Optional<PartitionLog> moved = storage.moves().finish(name);
+      Optional<PartitionLog> moved = storage.moves().finish(name, () -> unsettled.add(name));
       if (moved.isPresent()) {
         // The settings may have changed while the disk hung.
         moved.get().updateConfig(log.config());
@@ -537,10 +541,15 @@ public final class LocalPartitions implements ImageListener {
       }
     }
     LogDirectory home = storage.directories().directoryOf(log);
-    if (!assigned.equals(home.directoryId())) {
+    if (assigned.equals(home.directoryId())) {
+      unsettled.remove(name);
+    } else if (storage.directories().failedIds().contains(assigned) && !home.isFailed()) {
+      // The direct way back from an offline directory would count as the loss of the records.
+      storage.assignments().assign(log.topicId(), name, home.directoryId().asUnusable());
+    } else {
       storage.assignments().assign(log.topicId(), name, home.directoryId());
     }
-    return home;
+    return unsettled.contains(name) ? Optional.empty() : Optional.of(home);
   }
 
   private Replica host(TopicPartition name, Uuid topicId, LogDirectory home, Config config)
@@ -592,6 +601,7 @@ public final class LocalPartitions implements ImageListener {
     roles.end(name);
     hosted.remove(name);
     unreadable.remove(name);
+    unsettled.remove(name);
     unopened.remove(name);
     storage.moves().forget(name);
   }

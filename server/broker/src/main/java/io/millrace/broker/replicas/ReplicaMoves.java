@@ -297,7 +297,10 @@ public final class ReplicaMoves implements Closeable {
 
   /// Replaces the log of a replica by its copy. Empty if that is not possible: then the log stays
   /// where it was. After a [LogDirectoryHangsException], the call has to be repeated.
-  Optional<PartitionLog> finish(TopicPartition partition) throws LogDirectoryHangsException {
+  ///
+  /// @param whenAdopting runs if the target may get a log of this name
+  Optional<PartitionLog> finish(TopicPartition partition, Runnable whenAdopting)
+      throws LogDirectoryHangsException {
     Move move = Objects.requireNonNull(moves.get(partition));
     LogMove copy = Objects.requireNonNull(move.steps.log());
     if (move.phase == Phase.COMPLETING && !copy.hasCaughtUp()) {
@@ -307,6 +310,7 @@ public final class ReplicaMoves implements Closeable {
     try {
       if (move.phase == Phase.COMPLETING) {
         move.steps.complete(copy);
+        whenAdopting.run();
         move.steps.orderAdoption(copy);
         move.phase = Phase.ADOPTING;
       }

@@ -492,13 +492,20 @@ public final class LogDirectory implements Closeable {
     return log;
   }
 
+  /// Frees the name of a log that is being moved here. Once the metadata names this directory, a
+  /// start would take whatever has that name.
+  void setAsideOldCopy(TopicPartition partition) throws IOException {
+    home.failure().throwIfHappened();
+    if (!logs.containsKey(partition) && disk.exists(path.resolve(partition.toString()))) {
+      loader.setAside(partition, "the log comes from another directory now");
+      checkpoints.noteGone(partition);
+    }
+  }
+
   /// Turns a complete copy from another directory into the log of its partition, and opens it.
   PartitionLog adopt(PartitionLog copy, LogConfig config) throws IOException {
     try {
-      if (disk.exists(path.resolve(copy.partition().toString()))) {
-        loader.setAside(copy.partition(), "the log comes from another directory now");
-        checkpoints.noteGone(copy.partition());
-      }
+      setAsideOldCopy(copy.partition());
       checkpoints.forgetGone(copy.partition());
       home.flusher().forget(path.resolve(copy.partition().toString()));
       checkpoints.put(futures.complete(copy));
@@ -702,7 +709,7 @@ public final class LogDirectory implements Closeable {
           && !known.test(partition.get())
           && !logs.containsKey(partition.get())
           && disk.isDirectory(path.resolve(name))) {
-        loader.setAside(partition.get(), "no topic owns it");
+        loader.setAside(partition.get(), "no topic owns it, or another directory has its log");
         checkpoints.noteGone(partition.get());
         hasStrays = true;
       }

@@ -59,6 +59,7 @@ public final class LogMove {
   /// Begins to move a log from directory `from` to `target`, with an empty copy.
   public static LogMove begin(PartitionLog source, LogDirectory from, LogDirectory target)
       throws IOException {
+    target.setAsideOldCopy(source.partition());
     return new LogMove(source, from, target, target.futures().create(source));
   }
 

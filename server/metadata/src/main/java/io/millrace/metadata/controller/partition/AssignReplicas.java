@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// [Uuid#LOST_DIRECTORY] says that the log of a replica lacks records that others have, and
 /// [Uuid#asUnusable] that it cannot be opened for now. In the latter case the replica stays
-/// eligible to lead: it still has its records when it returns.
+/// eligible to lead: it still has its records when it returns. A replica whose move to an offline
+/// directory has failed goes back by way of that placeholder.
 public record AssignReplicas(int brokerId, long brokerEpoch, List<ReplicaDirectory> replicas)
     implements Command<AssignReplicas.AssignedReplicas> {
 
@@ -86,7 +87,8 @@ public record AssignReplicas(int brokerId, long brokerEpoch, List<ReplicaDirecto
             .directory(brokerId, replica.directory());
     Broker broker = image.broker(brokerId).orElseThrow();
     Uuid before = partition.directory(brokerId);
-    if (!broker.isOnline(before) && !broker.isOnline(before.asUnusable())) {
+    boolean hasOldLog = broker.isOnline(replica.directory().asUnusable());
+    if (!broker.isOnline(before) && !broker.isOnline(before.asUnusable()) && !hasOldLog) {
       change.lost(brokerId);
     }
     changes.add(change);
