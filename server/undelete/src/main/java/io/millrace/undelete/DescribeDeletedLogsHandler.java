@@ -2,6 +2,7 @@ package io.millrace.undelete;
 
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.Reply;
 import io.millrace.listeners.request.RequestContext;
@@ -51,12 +52,13 @@ record DescribeDeletedLogsHandler(
   }
 
   private ApiMessage describe(DescribeDeletedLogsRequest request) throws InterruptedException {
-    var _ =
-        metadata.awaitInForce(image -> find(image, request).isPresent(), clock.deadlineIn(LIMIT));
+    Deadline deadline = clock.deadlineIn(LIMIT);
+    var _ = metadata.awaitInForce(image -> find(image, request).isPresent(), deadline);
     Optional<DeletedTopic> deleted = find(metadata.inForce(), request);
     if (deleted.isEmpty()) {
       return response(Outcome.failed(ErrorCode.UNKNOWN_TOPIC_ID, "It does not know the deletion"));
     }
+    directories.online().forEach(directory -> directory.jobs().awaitAll(deadline));
     List<DescribeDeletedLogsResponse.DescribedDeletedLog> logs = new ArrayList<>();
     for (var each : deleted.get().topic().partitions().entrySet()) {
       // A copy in any other directory may be an old one, left by a move.

@@ -42,7 +42,7 @@ final class DeletedReplicas {
   /// Keeps the log of a deleted topic, whose role has ended.
   void keep(TopicPartition name, Uuid topicId) {
     for (LogDirectory directory : directories.online()) {
-      directory.jobs().add(() -> keep(directory, name, topicId));
+      directory.jobs().addRemoval(name, topicId, () -> keep(directory, name, topicId));
     }
   }
 
@@ -66,7 +66,12 @@ final class DeletedReplicas {
     Unknown unknown = isRegistered ? ofRegistered : Unknown.KEEP;
     if (isFirst || delta.changesTrash() || isRegistered != wasRegistered) {
       for (LogDirectory directory : directories.online()) {
-        directory.jobs().add(() -> update(directory, image, isFirst, unknown));
+        Runnable update = () -> update(directory, image, isFirst, unknown);
+        if (isFirst) {
+          directory.jobs().addForAllLogs(update);
+        } else {
+          directory.jobs().add(update);
+        }
       }
     }
     hasBegun = true;

@@ -115,9 +115,11 @@ public final class LocalPartitions implements ImageListener {
       return;
     }
     settleLeftOvers();
-    if (!hasTidied
-        && delta.after().broker(brokerId).filter(Broker::isActive).isPresent()
-        && !storage.directories().hasPendingJobs()) {
+    boolean isTidyingDue =
+        !hasTidied && delta.after().broker(brokerId).filter(Broker::isActive).isPresent();
+    if (isTidyingDue && storage.directories().hasPendingJobs()) {
+      hasUnopened = true; // The next attempt needs an image too.
+    } else if (isTidyingDue) {
       hasTidied = true;
       try {
         storage
@@ -174,7 +176,7 @@ public final class LocalPartitions implements ImageListener {
                         each -> roles.hasRole(new TopicPartition(topic.name(), each.getKey()))));
   }
 
-  /// Whether there are replicas that the next image would retry.
+  /// Whether there is work that the next image would retry.
   public boolean hasUnopened() {
     return hasUnopened;
   }
@@ -285,6 +287,7 @@ public final class LocalPartitions implements ImageListener {
       if (!hosted.containsKey(name)
           && !unreadable.contains(name)
           && !unopened.contains(name)
+          && !storage.directories().isRemoving(name)
           && storage.directories().homeOf(name, topic.id(), placement.directory(brokerId))
               instanceof LogDirectories.Home.Here here) {
         if (config == null) {
@@ -510,6 +513,11 @@ public final class LocalPartitions implements ImageListener {
       return home(name, replica, assigned);
     }
     if (unreadable.contains(name) && !isOnlyComplete(placement)) {
+      return Optional.empty();
+    }
+    if (storage.directories().isRemoving(name)) {
+      // To wait for the deletion of a large topic here would hold up all other partitions.
+      unopened.add(name);
       return Optional.empty();
     }
     return switch (storage.directories().homeOf(name, topic.id(), assigned)) {

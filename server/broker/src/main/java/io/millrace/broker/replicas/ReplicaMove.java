@@ -3,7 +3,9 @@ package io.millrace.broker.replicas;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Host;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.storage.directory.DirectoryJobs;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.LogMove;
 import io.millrace.storage.health.LogDirectoryHangsException;
@@ -11,6 +13,7 @@ import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,7 @@ final class ReplicaMove {
   private static final Duration HANG_CHECK = Duration.ofMillis(100);
 
   private final Host host;
+  private final TopicPartition partition;
   private final LogDirectory target;
 
   /// Held while the copy is written. Its holder may wait for a disk.
@@ -39,6 +43,9 @@ final class ReplicaMove {
   @GuardedBy("lock")
   private boolean isBegun;
 
+  /// The ticket of the last job at the target. Changed under the lock.
+  private volatile long lastJob;
+
   private volatile @Nullable LogMove log;
   private volatile @Nullable IOException failure;
   private volatile @Nullable PartitionLog moved;
@@ -49,8 +56,9 @@ final class ReplicaMove {
     void run() throws IOException;
   }
 
-  ReplicaMove(Host host, LogDirectory target) {
+  ReplicaMove(Host host, TopicPartition partition, LogDirectory target) {
     this.host = host;
+    this.partition = partition;
     this.target = target;
   }
 
@@ -67,13 +75,13 @@ final class ReplicaMove {
       if (!isBegun) {
         isBegun = true;
         LOG.info("Moving {} to {}", source, target.path());
-        target.jobs().add(() -> attempt(() -> log = LogMove.begin(source, from, target)));
+        order(() -> attempt(() -> log = LogMove.begin(source, from, target)));
       }
     } finally {
       lock.unlock();
     }
     if (log == null) {
-      target.jobs().run();
+      awaitJobs();
     }
     return resultOf(log);
   }
@@ -121,23 +129,37 @@ final class ReplicaMove {
 
   /// Orders the complete copy to replace the log. From now on the log must not take records.
   void orderAdoption(LogMove begun) {
-    target.jobs().add(() -> attempt(() -> moved = begun.adopt()));
+    order(() -> attempt(() -> moved = begun.adopt()));
   }
 
   /// Returns the new log. After a [LogDirectoryHangsException] the outcome is still open; after any
   /// other exception the old log is in charge again.
   PartitionLog awaitAdoption(LogMove begun) throws IOException {
-    target.jobs().run();
+    awaitJobs();
     PartitionLog adopted = resultOf(moved);
-    begun.from().jobs().add(begun::deleteSource);
-    begun.from().jobs().run();
+    DirectoryJobs source = begun.from().jobs();
+    source.await(source.addUrgent(List.of(partition), List.of(), begun::deleteSource));
     return adopted;
   }
 
   /// Orders the removal of the copy. The caller runs the target's jobs.
   void cancel() {
     isCancelled = true;
-    target.jobs().add(this::discard);
+    order(this::discard);
+  }
+
+  private void order(Runnable job) {
+    lock.lock();
+    try {
+      lastJob = target.jobs().addUrgent(List.of(partition), List.of(), job);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Runs the jobs that were ordered, and waits for them unless the disk hangs.
+  void awaitJobs() {
+    target.jobs().await(lastJob);
   }
 
   private void discard() {

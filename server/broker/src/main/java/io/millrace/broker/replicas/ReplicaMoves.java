@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -51,6 +52,12 @@ public final class ReplicaMoves implements Closeable {
   /// How long to wait for the controller before notifying it again.
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+  /// So many moves may end at a time. Each takes several fsyncs, which later metadata waits for.
+  private static final int MAX_ENDING = 2;
+
+  /// A move that has not notified the controller for this long is stuck, and gives up its turn.
+  private static final Duration TURN = Duration.ofSeconds(10);
+
   /// How long a request waits for the end of an earlier move of its replica.
   private static final Duration ENDING_WAIT = Duration.ofSeconds(5);
 
@@ -67,6 +74,10 @@ public final class ReplicaMoves implements Closeable {
   /// All requested moves, also of replicas that are not open yet. Changed under the lock, whose
   /// holder never waits for a disk.
   private final Map<TopicPartition, Move> moves = new ConcurrentSkipListMap<>();
+
+  /// The moves whose turn it is to end, and until when.
+  @GuardedBy("lock")
+  private final Map<TopicPartition, Deadline> turns = new TreeMap<>();
 
   @GuardedBy("lock")
   private boolean isClosed;
@@ -92,8 +103,8 @@ public final class ReplicaMoves implements Closeable {
     /// When to notify the controller again. Null until the first notification.
     @Nullable Deadline tellAgain;
 
-    Move(Host host, LogDirectory target) {
-      this.steps = new ReplicaMove(host, target);
+    Move(Host host, TopicPartition partition, LogDirectory target) {
+      this.steps = new ReplicaMove(host, partition, target);
       this.target = target;
     }
   }
@@ -113,7 +124,7 @@ public final class ReplicaMoves implements Closeable {
     this.throttle = new ReplicationThrottle(clock);
     directories
         .unfinishedMoves()
-        .forEach((partition, target) -> moves.put(partition, new Move(host, target)));
+        .forEach((partition, target) -> moves.put(partition, new Move(host, partition, target)));
   }
 
   public void start() {
@@ -176,7 +187,7 @@ public final class ReplicaMoves implements Closeable {
         cancel(partition, before);
       }
       if (target.log(partition).isEmpty()) {
-        moves.computeIfAbsent(partition, _ -> new Move(host, target));
+        moves.computeIfAbsent(partition, _ -> new Move(host, partition, target));
         changed.signalAll();
       }
       move = moves.get(partition);
@@ -185,7 +196,7 @@ public final class ReplicaMoves implements Closeable {
     }
     // The copy's directory marks a move for the next start, so the response waits for its changes.
     if (before != null) {
-      before.target.jobs().run();
+      before.steps.awaitJobs();
     }
     if (log.isEmpty()) {
       return ErrorCode.REPLICA_NOT_AVAILABLE;
@@ -246,7 +257,7 @@ public final class ReplicaMoves implements Closeable {
       lock.unlock();
     }
     LOG.error("{} cannot be moved: {}", partition, cause.toString());
-    move.target.jobs().run();
+    move.steps.awaitJobs();
   }
 
   /// Drops the move of a replica that does not belong to this broker any more. The caller runs the
@@ -409,7 +420,7 @@ public final class ReplicaMoves implements Closeable {
       LogMove log = move.steps.begin(source, directories.directoryOf(source));
       int bytes = move.steps.copy(log);
       throttle.record(bytes);
-      if (bytes == 0) {
+      if (bytes == 0 && tryTakeTurn(partition)) {
         if (!isTold) {
           log.flush();
         }
@@ -422,6 +433,21 @@ public final class ReplicaMoves implements Closeable {
     } catch (IOException | InvalidBatchException e) {
       fail(partition, move, e);
       return false;
+    }
+  }
+
+  private boolean tryTakeTurn(TopicPartition partition) {
+    lock.lock();
+    try {
+      turns.keySet().retainAll(moves.keySet());
+      turns.values().removeIf(clock::isPast);
+      if (turns.size() >= MAX_ENDING && !turns.containsKey(partition)) {
+        return false;
+      }
+      turns.put(partition, clock.deadlineIn(TURN));
+      return true;
+    } finally {
+      lock.unlock();
     }
   }
 

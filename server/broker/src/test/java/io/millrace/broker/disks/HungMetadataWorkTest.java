@@ -83,6 +83,25 @@ final class HungMetadataWorkTest {
     simulation.runUntil(() -> led("fresh").size() == partitions, LIMIT);
   }
 
+  /// Nothing hangs here, but the deletion takes a while.
+  @Test
+  void aLargeTopicIsDeletedAndCreatedAgainBesideOthers() {
+    cluster.start(LIMIT);
+    create("old", 300);
+    simulation.runUntil(() -> led("old").size() == 300, LIMIT);
+    led("old").forEach(this::append);
+    node.host().disk().faults().slow(Duration.ofMillis(100));
+    var directories = node.server().orElseThrow().services().node().directories();
+
+    simulation.run(client, "delete", () -> delete("old"));
+    create("old", PARTITIONS);
+    create("new", 1);
+    simulation.runUntil(() -> !led("new").isEmpty(), LIMIT);
+
+    assertThat(directories.hasPendingJobs()).isTrue();
+    assertWholeAfterTheHang("old", 0);
+  }
+
   @Test
   void aStopWhileLogsWaitToBeCreated() {
     hangFor(0);

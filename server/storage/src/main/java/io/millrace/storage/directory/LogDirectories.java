@@ -476,7 +476,7 @@ public final class LogDirectories implements Closeable {
   /// Orders the deletion of a partition's log, whichever directory it is in. See [#runJobs].
   public void addDeletion(TopicPartition partition) {
     for (LogDirectory directory : online()) {
-      directory.jobs().add(() -> delete(directory, partition));
+      directory.jobs().addRemoval(partition, Uuid.ZERO, () -> delete(directory, partition));
     }
   }
 
@@ -489,10 +489,17 @@ public final class LogDirectories implements Closeable {
     }
   }
 
-  /// Runs the [DirectoryJobs] of all directories. Those on a disk that hangs are pending on return.
+  /// Runs the [DirectoryJobs] of all directories. They are pending on return if there are many, or
+  /// if their disk hangs.
   public void runJobs() {
     opened.forEach(directory -> directory.jobs().start());
-    opened.forEach(directory -> directory.jobs().run());
+    opened.forEach(directory -> directory.jobs().awaitFew());
+  }
+
+  /// Whether a disk that responds has yet to remove an earlier log of this name.
+  public boolean isRemoving(TopicPartition partition) {
+    return online().stream()
+        .anyMatch(each -> each.responds() && each.jobs().isQueuedFor(partition));
   }
 
   public boolean hasPendingJobs() {

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,10 @@ final class LogLoader {
   private final DirectoryPreparation preparation;
   private final Strays strays;
   private final MovedLogs moved;
+
+  /// Lets one of the tasks that remove logs wait for the journal, so that a flush does not wait for
+  /// all of them.
+  private final ReentrantLock forgetting = new ReentrantLock();
 
   /// The logs whose truncation or swap was interrupted by a crash. The last checkpoint does not
   /// match them, and a marker file in their directories says so.
@@ -346,7 +351,12 @@ final class LogLoader {
       if (home.flusher().hasEntries(path)) {
         disk.forceDirectory(
             directory); // or a crash could bring the log back without its last records
-        home.flusher().forget(path);
+        forgetting.lock();
+        try {
+          home.flusher().forget(path);
+        } finally {
+          forgetting.unlock();
+        }
       }
     } catch (DiskFullException e) {
       LOG.debug("no space to note in the journal that {} is gone", path, e);

@@ -25,7 +25,9 @@ public final class LogOpenings {
   /// Opening fewer logs takes less time than starting a thread for them.
   private static final int LOGS_PER_HELPER = 16;
 
-  private final Map<LogDirectory, List<Helpers.Job>> jobs = new LinkedHashMap<>();
+  private record Opening(TopicPartition partition, Uuid topicId, LogConfig config) {}
+
+  private final Map<LogDirectory, List<Opening>> jobs = new LinkedHashMap<>();
   private final Map<TopicPartition, PartitionLog> opened = new ConcurrentSkipListMap<>();
   private final Map<TopicPartition, IOException> failures = new ConcurrentHashMap<>();
 
@@ -35,7 +37,6 @@ public final class LogOpenings {
       LogDirectory directory, TopicPartition partition, Uuid topicId, LogConfig config)
       throws IOException {
     LogOpenings one = new LogOpenings();
-    directory.jobs().run();
     // A replica that is retried with every image would add a job each time.
     if (directory.responds() || !directory.jobs().arePending()) {
       one.add(directory, partition, topicId, config);
@@ -56,7 +57,7 @@ public final class LogOpenings {
   public void add(
       LogDirectory directory, TopicPartition partition, Uuid topicId, LogConfig config) {
     jobs.computeIfAbsent(directory, _ -> new ArrayList<>())
-        .add(() -> openNow(directory, partition, topicId, config));
+        .add(new Opening(partition, topicId, config));
   }
 
   private void openNow(
@@ -78,13 +79,25 @@ public final class LogOpenings {
   /// Returns the opened logs in partition order. The caller opens the remaining ones one by one,
   /// and so sees their errors.
   public List<PartitionLog> run() {
-    jobs.forEach(
-        (directory, some) -> {
-          directory.jobs().add(() -> runTogether(directory, some));
-          directory.jobs().start();
-        });
-    jobs.keySet().forEach(directory -> directory.jobs().run());
+    Map<DirectoryJobs, Long> tickets = new LinkedHashMap<>();
+    jobs.forEach((directory, some) -> tickets.put(directory.jobs(), order(directory, some)));
+    tickets.keySet().forEach(DirectoryJobs::start);
+    tickets.forEach(DirectoryJobs::await);
     return List.copyOf(opened.values());
+  }
+
+  private long order(LogDirectory directory, List<Opening> some) {
+    List<Helpers.Job> work =
+        some.stream()
+            .<Helpers.Job>map(
+                each -> () -> openNow(directory, each.partition, each.topicId, each.config))
+            .toList();
+    return directory
+        .jobs()
+        .addUrgent(
+            some.stream().map(Opening::partition).toList(),
+            some.stream().map(Opening::topicId).distinct().toList(),
+            () -> runTogether(directory, work));
   }
 
   private void runTogether(LogDirectory directory, List<Helpers.Job> some) {
