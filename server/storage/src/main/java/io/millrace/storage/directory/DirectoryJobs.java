@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -122,7 +123,7 @@ public final class DirectoryJobs {
       unfinished.add(job.ticket);
       if (isUrgent
           && !lastQueued.containsKey(Subject.ALL_LOGS)
-          && subjects.stream().noneMatch(lastQueued::containsKey)) {
+          && Collections.disjoint(lastQueued.keySet(), subjects)) {
         passing.add(job);
       } else {
         queued.add(job);
@@ -255,8 +256,8 @@ public final class DirectoryJobs {
       Set<TopicPartition> partitions = new HashSet<>();
       while (removals.size() < BATCH
           && !queued.isEmpty()
-          && queued.element().removed instanceof TopicPartition partition
-          && partitions.add(partition)) {
+          && queued.element().removed != null
+          && partitions.add(queued.element().removed)) {
         removals.add(queued.remove());
       }
       return removals;
