@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.metadata.log.Quorum.Voter;
 import java.io.IOException;
@@ -31,12 +32,16 @@ final class Membership {
   private static final Duration ATTEMPT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
+  private static final Duration CONFIRMATION_INTERVAL = Duration.ofSeconds(5);
+
   private final Host host;
   private final QuorumTransport transport;
   private final RaftPeer self;
   private final Engine engine;
   private final ReentrantLock lock = new ReentrantLock();
   private final AtomicBoolean isAsking = new AtomicBoolean();
+
+  private volatile Deadline nextConfirmation;
 
   /// The role last set in the engine, which starts as a voter.
   @GuardedBy("lock")
@@ -60,6 +65,7 @@ final class Membership {
     this.transport = transport;
     this.self = Peers.peer(self);
     this.engine = engine;
+    this.nextConfirmation = host.clock().deadlineIn(Duration.ZERO);
   }
 
   /// Acts on the newest configuration on this node, committed or not. Called by any thread when
@@ -83,12 +89,22 @@ final class Membership {
     }
   }
 
+  /// Has an observer ask from time to time whether it still is one. The leader drops an observer
+  /// before it makes it a voter. If that fails while the node is away, nobody would tell it.
+  void confirmObserver() throws IOException {
+    if (host.clock().isPast(nextConfirmation)
+        && isAmong(engine.division().getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER))) {
+      nextConfirmation = host.clock().deadlineIn(CONFIRMATION_INTERVAL);
+      onForgotten();
+    }
+  }
+
   private boolean isAmong(Collection<RaftPeer> peers) {
     return peers.stream().anyMatch(peer -> peer.getId().equals(self.getId()));
   }
 
-  /// Called when the node is neither voter nor observer, according to a configuration or to another
-  /// voter.
+  /// Called when the node may be neither voter nor observer, according to a configuration or to
+  /// another voter.
   void onForgotten() {
     if (isAsking.compareAndSet(false, true)) {
       host.tasks().start("metadata-observer", this::askToObserve);

@@ -279,6 +279,7 @@ public final class RatisMetadataLog implements MetadataLog {
       RatisQuorum current = Objects.requireNonNull(quorum);
       var _ = current.describe();
       current.keepAddresses();
+      membership.confirmObserver();
       DivisionInfo info = division().getInfo();
       if (info.isLeaderReady()) {
         witnesses.noteCaughtUp();
