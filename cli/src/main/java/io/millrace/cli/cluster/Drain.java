@@ -33,7 +33,9 @@ final class Drain extends AdminCommand {
   @Option(names = "--broker", paramLabel = "ID", description = "The same as ID.")
   private @Nullable Integer option;
 
-  @Option(names = "--cancel", description = "Ends the drain: the broker takes replicas again.")
+  @Option(
+      names = "--cancel",
+      description = "Ends the drain, or a maintenance: the broker takes replicas again.")
   private boolean isCancel;
 
   @Mixin private final Confirmation confirmation = new Confirmation();
@@ -51,8 +53,7 @@ final class Drain extends AdminCommand {
       throw usageError("--broker", "name one broker, as in 'millrace cluster drain 3'");
     }
     if (isCancel) {
-      client.setMode(broker, BrokerMode.NORMAL);
-      out.printf("broker %d takes replicas again%n", broker);
+      cancel(client, broker, out);
       return;
     }
     if (!confirmation.confirm(() -> describe(client, retries(), broker))) {
@@ -67,6 +68,20 @@ final class Drain extends AdminCommand {
     out.printf(
         "broker %d holds nothing, and gets no new replicas: 'millrace cluster remove %d' takes it out of the cluster%n",
         broker, broker);
+  }
+
+  private static void cancel(ClusterOperations client, int broker, PrintWriter out)
+      throws IOException {
+    boolean wasInMaintenance =
+        client.cluster().brokers().stream()
+            .anyMatch(
+                each -> each.brokerId() == broker && each.mode() == BrokerMode.MAINTENANCE.id());
+    client.setMode(broker, BrokerMode.NORMAL);
+    out.printf("broker %d takes replicas again%n", broker);
+    if (wasInMaintenance) {
+      out.printf(
+          "its maintenance has ended: 'millrace cluster maintenance %d' begins it again%n", broker);
+    }
   }
 
   /// Says what a drain will do.

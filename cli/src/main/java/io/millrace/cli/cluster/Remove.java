@@ -1,9 +1,11 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.client.admin.DeletedTopic;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeQuorumResponse;
+import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -27,6 +29,7 @@ final class Remove extends AdminCommand {
   private static final long SILENCE_MS = 3_000;
 
   private static final int POLLS_UNTIL_HINT = 60;
+  private static final int MAX_NAMES = 10;
 
   @Parameters(paramLabel = "ID", description = "The node to remove.")
   private int node;
@@ -61,6 +64,9 @@ final class Remove extends AdminCommand {
                     BrokerMode.forId(each.mode()).orElse(BrokerMode.NORMAL) == BrokerMode.REMOVED)
             .isPresent();
     boolean needsDrain = broker.isPresent() && !isRemoved;
+    if (needsDrain) {
+      warnOfDeletedTopics(client, out);
+    }
     if (!confirmation.confirm(() -> describe(client, quorum, needsDrain))) {
       return;
     }
@@ -79,6 +85,18 @@ final class Remove extends AdminCommand {
     retries.run(() -> client.removeVoter(node));
     retries.run(() -> client.unregister(node));
     out.printf("node %d is removed%n", node);
+  }
+
+  private void warnOfDeletedTopics(ClusterOperations client, PrintWriter out) {
+    List<String> names = client.deletedTopics().stream().map(DeletedTopic::name).toList();
+    if (!names.isEmpty()) {
+      out.printf(
+          "deleted topics are not moved, and cannot be undeleted if node %d has their only replicas: %s%s%n",
+          node,
+          Printable.message(String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES)))),
+          names.size() > MAX_NAMES ? " and more ('millrace topic list --deleted')" : "");
+      out.flush();
+    }
   }
 
   private String describe(

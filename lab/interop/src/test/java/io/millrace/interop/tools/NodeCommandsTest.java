@@ -83,6 +83,8 @@ final class NodeCommandsTest {
 
       assertDone(atTerminal(shell, "drain 3", "y"), "broker 3 holds nothing");
       assertDone(atTerminal(shell, "drain 3 --cancel", "n"), "takes replicas again");
+      assertDone(shell.run("millrace cluster maintenance 3"), "3");
+      assertDone(shell.run("millrace cluster drain 3 --cancel"), "its maintenance has ended");
       assertDone(atTerminal(shell, "drain 3 --yes", "n"), "broker 3 holds nothing");
       assertThat(shell.run("echo n | millrace cluster drain 3").out())
           .startsWith("broker 3 holds nothing")
@@ -90,7 +92,10 @@ final class NodeCommandsTest {
       // The shell runs two commands, as a script does.
       assertDone(atTerminal(shell, "drain 3 && true", "n"), "broker 3 holds nothing");
       assertDone(atTerminal(shell, "remove 3", "y"), "node 3 is removed");
-      assertDone(atTerminal(shell, "remove 2 --yes", "n"), "node 2 is removed");
+      assertDone(shell.run("millrace topic delete orders --yes"), "orders");
+      Shell.Result removed = atTerminal(shell, "remove 2 --yes", "n");
+      assertDone(removed, "node 2 is removed");
+      assertThat(removed.out()).contains("has their only replicas: orders");
     }
   }
 

@@ -1,6 +1,8 @@
 package io.millrace.ops.cluster;
 
 import io.millrace.client.Client;
+import io.millrace.client.admin.DeletedTopic;
+import io.millrace.client.admin.Topics;
 import io.millrace.client.cluster.Cluster;
 import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.SupportedVersions;
@@ -514,6 +516,11 @@ public final class ClusterOperations {
   /// Returns false for Kafka and for earlier versions.
   public boolean hasBalancer() throws IOException {
     return has(ApiKey.ALTER_BALANCE);
+  }
+
+  /// The topics that can be undeleted; none in a cluster without undelete.
+  public List<DeletedTopic> deletedTopics() {
+    return new Topics(cluster).listDeleted();
   }
 
   private ApiMessage sendOwn(ApiKey api, ApiMessage request) throws IOException {
