@@ -56,6 +56,7 @@ public enum Excuse {
   LOST_REJECTION,
 
   /// A job comes again because its acceptance may be among the lost offsets of the state topic.
+  /// That includes all later offsets: a snapshot there may have been the only copy.
   LOST_ACCEPTANCE,
   /// The dead letter of a job may have been at an offset that is reported as lost.
   LOST_DEAD_LETTER
