@@ -29,9 +29,11 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
     List<HostedPartition> hosted = new ArrayList<>(context.partitions().led());
     hosted.addAll(context.partitions().followed());
     for (HostedPartition each : hosted) {
-      run(
-          each.log(),
-          policies.computeIfAbsent(each.name().topic(), name -> TopicPolicy.of(context, name)));
+      if (each.log().remote() != null) {
+        run(
+            each.log(),
+            policies.computeIfAbsent(each.name().topic(), name -> TopicPolicy.of(context, name)));
+      }
     }
   }
 
