@@ -42,6 +42,7 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
   private final ClusterMetadata metadata;
   private final ConfigDescriber describer;
   private final long maxResponseBytes;
+  private final Outcome tooLarge;
 
   /// Topics with the same settings share their description.
   private record TopicSettings(Map<String, String> own, @Nullable List<String> wanted) {}
@@ -52,6 +53,10 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
     this.maxResponseBytes = maxResponseBytes;
     this.metadata = metadata;
     this.describer = describer;
+    this.tooLarge =
+        invalid(
+            "The response exceeds %d MB (--heap). Describe fewer resources at a time"
+                .formatted(maxResponseBytes >> 20));
   }
 
   @Override
@@ -64,10 +69,6 @@ public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsR
     ClusterImage now = metadata.committed();
     List<DescribeConfigsResult> results = new ArrayList<>();
     Map<TopicSettings, List<DescribeConfigsResourceResult>> shared = new HashMap<>();
-    Outcome tooLarge =
-        invalid(
-            "The response exceeds %d MB (--heap). Describe fewer resources at a time"
-                .formatted(maxResponseBytes >> 20));
     long bytes = 0;
     // A small request that repeats a resource could otherwise fill the heap.
     for (DescribeConfigsResource resource : new LinkedHashSet<>(request.resources())) {
