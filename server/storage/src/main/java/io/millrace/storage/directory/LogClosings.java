@@ -11,16 +11,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Closes the logs of a directory, many at the same time, because each takes several fsyncs.
 final class LogClosings {
   private static final Logger LOG = LoggerFactory.getLogger(LogClosings.class);
-  private static final int MAX_HELPERS = 15;
-  private static final int LOGS_PER_HELPER = 16;
 
   private final LogHome home;
   private final Map<TopicPartition, CheckpointedLog> closed = new ConcurrentSkipListMap<>();
@@ -33,19 +29,9 @@ final class LogClosings {
   static boolean closeAll(LogHome home, List<PartitionLog> logs, Checkpoints.Next last)
       throws IOException {
     LogClosings closings = new LogClosings(home);
-    AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
-    Helpers helpers =
-        new Helpers(home.host().tasks(), "log-closing-", e -> failure.compareAndSet(null, e));
-    helpers
-        .begin(
-            logs.stream().<Helpers.Job>map(log -> () -> closings.close(log)).toList(),
-            Math.min(MAX_HELPERS, logs.size() / LOGS_PER_HELPER))
-        .finish();
-    helpers.stop();
-    IOException first = failure.get();
-    if (first != null) {
-      throw first;
-    }
+    List<Helpers.Job> jobs =
+        logs.stream().<Helpers.Job>map(log -> () -> closings.close(log)).toList();
+    ParallelLogJobs.run(home, "log-closing-", jobs, 1);
     closings.closed.values().forEach(last::add);
     return closings.closed.size() == logs.size();
   }

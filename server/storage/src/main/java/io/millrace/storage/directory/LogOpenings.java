@@ -16,14 +16,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens logs as [DirectoryJobs], many at the same time. After a restart of the machine each of
-/// them waits for the disk several times, and disks serve many requests at once.
+/// Opens logs as [DirectoryJobs], many at the same time ([ParallelLogJobs]).
 public final class LogOpenings {
   private static final Logger LOG = LoggerFactory.getLogger(LogOpenings.class);
-  private static final int MAX_HELPERS = 15;
-
-  /// Opening fewer logs takes less time than starting a thread for them.
-  private static final int LOGS_PER_HELPER = 16;
 
   private record Opening(TopicPartition partition, Uuid topicId, LogConfig config) {}
 
@@ -101,11 +96,8 @@ public final class LogOpenings {
   }
 
   private void runTogether(LogDirectory directory, List<Helpers.Job> some) {
-    Helpers helpers = new Helpers(directory.home().host().tasks(), "log-opening-", _ -> {});
-    int most = Math.max(1, MAX_HELPERS / jobs.size());
-    helpers.begin(some, Math.min(most, some.size() / LOGS_PER_HELPER)).finish();
     try {
-      helpers.stop();
+      ParallelLogJobs.run(directory.home(), "log-opening-", some, jobs.size());
     } catch (IOException e) {
       LOG.debug("Interrupted while logs were opened", e);
     }
