@@ -204,10 +204,7 @@ public final class DirectoryJobs {
   private void awaitUnless(BooleanSupplier isDone, Deadline deadline) {
     start();
     try {
-      while (!isDone.getAsBoolean()
-          && !health.state().hangs()
-          && !health.failure().hasHappened()
-          && !clock.isPast(deadline)) {
+      while (!isDone.getAsBoolean() && health.responds() && !clock.isPast(deadline)) {
         clock.await(lock, done, deadline.earlier(clock.deadlineIn(DirectoryWatch.TICK)));
       }
     } catch (InterruptedException e) {

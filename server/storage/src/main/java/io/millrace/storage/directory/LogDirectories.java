@@ -413,13 +413,13 @@ public final class LogDirectories implements Closeable {
   }
 
   private boolean followsUncleanStop() {
-    return opened.stream().anyMatch(LogDirectory::followsUncleanStop);
+    return opened.stream().anyMatch(each -> each.shutdown().wasUnclean());
   }
 
   /// Forgets that disks were offline at the last stop, once all replicas have been located.
   public void forgetOfflineDisks() throws IOException {
     for (LogDirectory directory : online()) {
-      directory.forgetOtherOffline();
+      directory.shutdown().forgetOtherOffline();
     }
   }
 
@@ -532,8 +532,10 @@ public final class LogDirectories implements Closeable {
     List<IOException> failures = new ArrayList<>();
     for (LogDirectory directory : all()) {
       // Another directory may have failed in its own close.
-      if (!failedIds().isEmpty() || (!unopened.isEmpty() && followsUncleanStop())) {
-        directory.noteOtherOffline();
+      boolean isAnyOffline =
+          !failedIds().isEmpty() || (!unopened.isEmpty() && followsUncleanStop());
+      if (isAnyOffline && !directory.isFailed()) {
+        directory.shutdown().noteOtherOffline();
       }
       failures.addAll(closeAll(List.of(directory)));
     }

@@ -78,6 +78,7 @@ public final class LogDirectory implements Closeable {
   private final DeletedLogs deleted;
   private final DirectoryJobs jobs;
   private final DirectoryStamp stamp;
+  private final CleanShutdown shutdown;
   private final RollbackMark rollback;
   private final DirectoryWatch watch;
   private final Map<TopicPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
@@ -91,11 +92,7 @@ public final class LogDirectory implements Closeable {
   @GuardedBy("lock")
   private boolean isClosed;
 
-  private volatile long cleanShutdownEpoch = CleanShutdown.NONE;
-  private volatile long closingEpoch = CleanShutdown.NONE;
   private volatile boolean requiresReplicas;
-  private volatile boolean hasOfflineMark;
-  private volatile boolean followsUncleanStop;
 
   /// The host as the logs see it, and the layer of its disk that counts calls.
   private record Disks(Host host, WatchedDisk watched) {
@@ -121,6 +118,7 @@ public final class LogDirectory implements Closeable {
     this.journalPlace = preparation.journal();
     this.directoryLock = directoryLock;
     this.stamp = stamp;
+    this.shutdown = new CleanShutdown(disk, path);
     DirectoryFailure failure = new DirectoryFailure(path, host.tasks());
     DurableNames names = new DurableNames(disk, path);
     this.checkpoints =
@@ -260,11 +258,7 @@ public final class LogDirectory implements Closeable {
   private void begin() throws IOException {
     checkpoints.begin();
     rollback.load();
-    cleanShutdownEpoch = CleanShutdown.take(disk, path);
-    closingEpoch = cleanShutdownEpoch;
-    hasOfflineMark = CleanShutdown.wasOtherOffline(disk, path);
-    boolean wasUsed = checkpoints.wereLogsOpen() || stamp.get() >= 0;
-    followsUncleanStop = hasOfflineMark || (wasUsed && cleanShutdownEpoch == CleanShutdown.NONE);
+    shutdown.begin(checkpoints.wereLogsOpen() || stamp.get() >= 0);
     // The last process may have been killed before it made its changes durable.
     disk.forceDirectory(path);
     boolean holdsPartitions = false;
@@ -317,13 +311,13 @@ public final class LogDirectory implements Closeable {
   /// The broker epoch of the directory's last clean shutdown; -1 if the last shutdown was unclean.
   /// After a clean shutdown every replica in it is complete (KIP-966).
   public long cleanShutdownEpoch() {
-    return cleanShutdownEpoch;
+    return shutdown.lastEpoch();
   }
 
   /// Sets the broker epoch that [#close] records in the directory. Until then it is the epoch of
   /// the last shutdown.
   public void closeUnder(long brokerEpoch) {
-    closingEpoch = brokerEpoch;
+    shutdown.closeUnder(brokerEpoch);
   }
 
   /// The durable stamp of the directory ([DirectoryStamp]); -1 if it has none.
@@ -353,7 +347,7 @@ public final class LogDirectory implements Closeable {
 
   /// Whether the disk neither hangs nor has failed.
   public boolean responds() {
-    return !state().hangs() && !isFailed();
+    return home.health().responds();
   }
 
   /// The disk for other files in this directory, so that a hang is noticed there too.
@@ -524,26 +518,8 @@ public final class LogDirectory implements Closeable {
     }
   }
 
-  /// Whether the last process has left records in a journal, here or in another directory.
-  boolean followsUncleanStop() {
-    return followsUncleanStop;
-  }
-
-  /// Records that another directory of the node is not closed cleanly, because it is offline.
-  void noteOtherOffline() {
-    try {
-      if (!isFailed()) {
-        CleanShutdown.noteOthers(disk, path, true);
-      }
-    } catch (IOException e) {
-      LOG.warn("Cannot note in {} that another disk is offline: {}", path, e.getMessage());
-    }
-  }
-
-  void forgetOtherOffline() throws IOException {
-    if (hasOfflineMark) {
-      CleanShutdown.noteOthers(disk, path, false);
-    }
+  CleanShutdown shutdown() {
+    return shutdown;
   }
 
   /// Whether the log of a partition is here, open or not.
@@ -771,7 +747,7 @@ public final class LogDirectory implements Closeable {
         checkpoints.writeLast(last);
         home.flusher().deleteJournal();
         OffsetCheckpoint.writeAll(disk, path, logs());
-        CleanShutdown.note(disk, path, closingEpoch);
+        shutdown.note();
       } catch (DiskFullException e) {
         LOG.warn("{}; the next start may take longer", e.getMessage());
       }

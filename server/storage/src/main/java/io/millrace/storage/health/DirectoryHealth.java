@@ -40,6 +40,11 @@ public final class DirectoryHealth {
     return state;
   }
 
+  /// Whether the disk neither hangs nor has failed.
+  public boolean responds() {
+    return !state.hangs() && !failure.hasHappened();
+  }
+
   public void enter(DirectoryState next) {
     state = next;
   }
