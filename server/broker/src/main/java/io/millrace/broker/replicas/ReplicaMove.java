@@ -8,6 +8,7 @@ import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.storage.directory.DirectoryJobs;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.LogMove;
+import io.millrace.storage.file.Helpers;
 import io.millrace.storage.health.LogDirectoryHangsException;
 import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
@@ -27,7 +28,6 @@ import org.slf4j.LoggerFactory;
 /// delete a log are jobs of its directory, which orders them with the deletion of a topic.
 final class ReplicaMove {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaMove.class);
-  private static final int PIECE_BYTES = 1 << 20;
   private static final Duration HANG_CHECK = Duration.ofMillis(100);
 
   private final Host host;
@@ -51,10 +51,6 @@ final class ReplicaMove {
   private volatile @Nullable PartitionLog moved;
   private volatile boolean isComplete;
   private volatile boolean isCancelled;
-
-  private interface Step {
-    void run() throws IOException;
-  }
 
   ReplicaMove(Host host, TopicPartition partition, LogDirectory target) {
     this.host = host;
@@ -90,7 +86,7 @@ final class ReplicaMove {
   int copy(LogMove begun) throws IOException {
     copying.lock();
     try {
-      return isComplete || isCancelled ? 0 : begun.copy(PIECE_BYTES);
+      return isComplete || isCancelled ? 0 : begun.copy(LogMove.PIECE_BYTES);
     } finally {
       copying.unlock();
     }
@@ -173,7 +169,7 @@ final class ReplicaMove {
     }
   }
 
-  private void attempt(Step step) {
+  private void attempt(Helpers.Job step) {
     try {
       if (isCancelled) {
         throw new IOException("the move was cancelled");

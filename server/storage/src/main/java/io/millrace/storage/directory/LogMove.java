@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class LogMove {
   private static final Logger LOG = LoggerFactory.getLogger(LogMove.class);
 
-  private static final int PIECE_BYTES = 1 << 20;
+  /// A size for [#copy] after which others may have the disk again.
+  public static final int PIECE_BYTES = 1 << 20;
 
   private final PartitionLog source;
   private final LogDirectory from;
