@@ -73,7 +73,7 @@ public final class LocalPartitions implements ImageListener {
   /// The topic ids of logs that were found here, although the metadata has them on other brokers.
   private final Map<TopicPartition, Uuid> leftOver = new TreeMap<>();
 
-  private volatile boolean hasUnopened;
+  private volatile boolean hasWorkToRetry;
   private volatile ClusterImage image = ClusterImage.EMPTY;
 
   /// The storage of replicas.
@@ -109,7 +109,7 @@ public final class LocalPartitions implements ImageListener {
     for (TopicPartition name : List.copyOf(unopened)) {
       delta.after().topic(name.topic()).ifPresent(topic -> placeAgain(name, topic, delta.after()));
     }
-    hasUnopened = !unopened.isEmpty();
+    hasWorkToRetry = !unopened.isEmpty();
     // Until the controller has accepted the registration, the metadata may be older than the logs.
     if (!storage.assignments().isRegistered()) {
       return;
@@ -118,7 +118,7 @@ public final class LocalPartitions implements ImageListener {
     boolean isTidyingDue =
         !hasTidied && delta.after().broker(brokerId).filter(Broker::isActive).isPresent();
     if (isTidyingDue && storage.directories().hasPendingJobs()) {
-      hasUnopened = true; // The next attempt needs an image too.
+      hasWorkToRetry = true; // The next attempt needs an image too.
     } else if (isTidyingDue) {
       hasTidied = true;
       try {
@@ -177,8 +177,8 @@ public final class LocalPartitions implements ImageListener {
   }
 
   /// Whether there is work that the next image would retry.
-  public boolean hasUnopened() {
-    return hasUnopened;
+  public boolean hasWorkToRetry() {
+    return hasWorkToRetry;
   }
 
   private static boolean isKnown(ClusterImage image, TopicPartition name) {

@@ -27,7 +27,7 @@ public final class UnopenedReview implements Closeable {
   }
 
   private void review() {
-    if (partitions.hasUnopened()) {
+    if (partitions.hasWorkToRetry()) {
       announceAgain.run();
     }
   }

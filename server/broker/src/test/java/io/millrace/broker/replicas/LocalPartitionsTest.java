@@ -190,10 +190,10 @@ class LocalPartitionsTest {
             .leader(-1)
             .directories(List.of(directory.asUnusable(), new Uuid(8, 8)))
             .build());
-    assertThat(local.hasUnopened()).isTrue();
+    assertThat(local.hasWorkToRetry()).isTrue();
     host.disk().setCapacity(1L << 40);
     announce();
     awaitReport(directory);
-    assertThat(local.hasUnopened()).isFalse();
+    assertThat(local.hasWorkToRetry()).isFalse();
   }
 }
