@@ -52,7 +52,7 @@ final class Addresses {
     return haveChanged(kept) ? configured.getOrDefault(Peers.id(voter), voter) : voter;
   }
 
-  private static boolean isAt(Voter one, Voter other) {
+  static boolean isAt(Voter one, Voter other) {
     return one.host().equals(other.host()) && one.port() == other.port();
   }
 

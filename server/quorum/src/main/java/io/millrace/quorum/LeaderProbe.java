@@ -6,7 +6,6 @@ import io.millrace.host.Host;
 import io.millrace.metadata.log.Quorum.Voter;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -89,7 +88,7 @@ final class LeaderProbe {
     Deadline deadline = clock.deadlineIn(LIMIT);
     for (int i = 0; i <= MAX_OLD_CONNECTIONS && !clock.isPast(deadline); i++) {
       try {
-        transport.call(voter, RpcMessage.of(RpcMessage.PING, ByteBuffer.allocate(0)), deadline);
+        transport.call(voter, RpcMessage.ping(), deadline);
         return false;
       } catch (ConnectException e) {
         return true;

@@ -1,9 +1,11 @@
 package io.millrace.quorum;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.metadata.log.Quorum.Voter;
+import io.millrace.quorum.Reconfigurations.Nodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -11,12 +13,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +34,8 @@ final class Membership {
   private static final Duration ATTEMPT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  private static final Duration CONFIRMATION_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration CONFIRMATION_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
   private final Host host;
   private final QuorumTransport transport;
@@ -46,6 +49,13 @@ final class Membership {
   /// The role last set in the engine, which starts as a voter.
   @GuardedBy("lock")
   private boolean isVoter = true;
+
+  private enum Response {
+    /// The node is an observer or a voter.
+    CONFIRMED,
+    IN_PROGRESS,
+    NO_LEADER
+  }
 
   /// The engine as this class uses it.
   interface Engine {
@@ -65,7 +75,7 @@ final class Membership {
     this.transport = transport;
     this.self = Peers.peer(self);
     this.engine = engine;
-    this.nextConfirmation = host.clock().deadlineIn(Duration.ZERO);
+    this.nextConfirmation = host.clock().deadlineIn(CONFIRMATION_INTERVAL);
   }
 
   /// Acts on the newest configuration on this node, committed or not. Called by any thread when
@@ -89,11 +99,15 @@ final class Membership {
     }
   }
 
-  /// Has an observer ask from time to time whether it still is one. The leader drops an observer
-  /// before it makes it a voter. If that fails while the node is away, nobody would tell it.
-  void confirmObserver() throws IOException {
-    if (host.clock().isPast(nextConfirmation)
-        && isAmong(engine.division().getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER))) {
+  /// Asks the leader periodically whether it still knows this node, unless the node is a voter that
+  /// hears from a leader. A node that is down does not learn of its removal, and the leader removes
+  /// an observer too, as the first step of a promotion that may then fail.
+  void confirm() throws IOException {
+    RaftServer.Division division = engine.division();
+    Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
+    if (voters.isEmpty() || (isAmong(voters) && division.getInfo().getLeaderId() != null)) {
+      nextConfirmation = host.clock().deadlineIn(CONFIRMATION_INTERVAL);
+    } else if (host.clock().isPast(nextConfirmation)) {
       nextConfirmation = host.clock().deadlineIn(CONFIRMATION_INTERVAL);
       onForgotten();
     }
@@ -112,47 +126,82 @@ final class Membership {
   }
 
   private void askToObserve() throws InterruptedException {
+    Clock clock = host.clock();
+    Deadline warning = clock.deadlineIn(WARNING_INTERVAL);
     try {
-      while (!engine.isClosing() && !requestObserverRole()) {
-        host.clock().sleep(PAUSE);
+      while (!engine.isClosing()) {
+        Response response = requestObserverRole();
+        if (response == Response.CONFIRMED) {
+          return;
+        }
+        if (clock.isPast(warning)) {
+          warning = clock.deadlineIn(WARNING_INTERVAL);
+          warn(response);
+        }
+        clock.sleep(PAUSE);
       }
+    } catch (IOException e) {
+      LOG.debug("The metadata quorum was closed: {}", e.getMessage());
     } finally {
       isAsking.set(false);
     }
   }
 
-  /// Asks all voters, since any of them may be the leader. Returns whether one confirms that this
-  /// node is now an observer.
-  private boolean requestObserverRole() throws InterruptedException {
-    ByteBuffer content = self.getRaftPeerProto().toByteString().asReadOnlyByteBuffer();
-    try {
-      List<Voter> voters = Peers.voters(engine.division().getRaftConf().getCurrentPeers());
-      for (Voter voter : voters) {
-        if (!Peers.id(voter).equals(self.getId()) && requestFrom(voter, content.duplicate())) {
-          return true;
+  private void warn(Response response) throws IOException {
+    if (response == Response.IN_PROGRESS) {
+      LOG.warn(
+          "The leader of the metadata quorum has not added this node as an observer yet. Check that"
+              + " it can connect to {}",
+          self.getAddress());
+    } else {
+      LOG.warn(
+          "This node finds no leader of the metadata quorum through the nodes {}. Start a majority"
+              + " of the voters. If all of those nodes were replaced, start this one with"
+              + " process.roles=broker and controller.quorum.bootstrap.servers",
+          others().stream().map(Voter::nodeId).toList());
+    }
+  }
+
+  /// The other voters and observers in this node's configuration. A voter may have taken over the
+  /// address of a dead observer, and a call for that one would close the voter's connections.
+  private List<Voter> others() throws IOException {
+    Nodes nodes = Nodes.of(engine.division().getRaftConf());
+    Stream<Voter> observers =
+        nodes.observers().stream()
+            .filter(
+                each -> nodes.voters().stream().noneMatch(voter -> Addresses.isAt(voter, each)));
+    return Stream.concat(nodes.voters().stream(), observers)
+        .filter(each -> !Peers.id(each).equals(self.getId()))
+        .toList();
+  }
+
+  /// Asks all known nodes, since any of them may be the leader or know it.
+  private Response requestObserverRole() throws IOException, InterruptedException {
+    if (engine.division().getInfo().isLeader()) {
+      return Response.CONFIRMED;
+    }
+    Response result = Response.NO_LEADER;
+    for (Voter other : others()) {
+      try {
+        ByteBuffer response = request(other);
+        if (RpcMessage.isRedirect(response)) {
+          // The leader may have been added after this node's configuration.
+          response = request(Peers.decode(RpcMessage.content(response)));
         }
+        RpcMessage.answered(response);
+        return Response.CONFIRMED;
+      } catch (IOException e) {
+        // A node that does not lead fails otherwise.
+        result = e instanceof ServerNotReadyException ? Response.IN_PROGRESS : result;
+        LOG.debug(
+            "Node {} does not make this node an observer: {}", other.nodeId(), e.getMessage());
       }
-    } catch (IOException e) {
-      LOG.debug(
-          "Could not ask the metadata quorum to make this node an observer: {}", e.getMessage());
     }
-    return false;
+    return result;
   }
 
-  private boolean requestFrom(Voter voter, ByteBuffer content) throws InterruptedException {
-    try {
-      RpcMessage.answered(
-          transport.call(
-              voter, RpcMessage.of(RpcMessage.OBSERVE, content), host.clock().deadlineIn(ATTEMPT)));
-      return true;
-    } catch (IOException e) {
-      LOG.debug("Voter {} does not make this node an observer: {}", voter.nodeId(), e.getMessage());
-      return false;
-    }
-  }
-
-  /// Decodes the sender of [RpcMessage#OBSERVE].
-  static Voter asking(ByteBuffer content) throws IOException {
-    return Peers.voter(ProtoUtils.toRaftPeer(RaftPeerProto.parseFrom(content)));
+  private ByteBuffer request(Voter to) throws IOException, InterruptedException {
+    ByteBuffer message = RpcMessage.of(RpcMessage.OBSERVE, Peers.encode(Peers.voter(self)));
+    return transport.call(to, message, host.clock().deadlineIn(ATTEMPT));
   }
 }

@@ -2,11 +2,15 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.protocol.Uuid;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.ProtoUtils;
 
 /// Converts voters into the engine's peers, and back.
 ///
@@ -60,5 +64,13 @@ final class Peers {
 
   static List<Voter> voters(Collection<RaftPeer> peers) {
     return peers.stream().map(Peers::voter).sorted(Comparator.comparingInt(Voter::nodeId)).toList();
+  }
+
+  static ByteBuffer encode(Voter voter) {
+    return peer(voter).getRaftPeerProto().toByteString().asReadOnlyByteBuffer();
+  }
+
+  static Voter decode(ByteBuffer content) throws IOException {
+    return voter(ProtoUtils.toRaftPeer(RaftPeerProto.parseFrom(content)));
   }
 }

@@ -279,7 +279,7 @@ public final class RatisMetadataLog implements MetadataLog {
       RatisQuorum current = Objects.requireNonNull(quorum);
       var _ = current.describe();
       current.keepAddresses();
-      membership.confirmObserver();
+      membership.confirm();
       DivisionInfo info = division().getInfo();
       if (info.isLeaderReady()) {
         witnesses.noteCaughtUp();
@@ -399,7 +399,8 @@ public final class RatisMetadataLog implements MetadataLog {
               e);
     }
     quorum =
-        new RatisQuorum(host.clock(), settings, addresses, started, machine, newLeader, followers);
+        new RatisQuorum(
+            host.clock(), settings, addresses, started, machine, newLeader, followers, transport);
     isOpen = true;
     addresses.compare(division().getRaftConf());
     noteTask = host.tasks().startDedicated("metadata-progress", () -> notes.run(() -> isOpen));
@@ -478,7 +479,7 @@ public final class RatisMetadataLog implements MetadataLog {
           isOpen
               ? witnesses.answer(RpcMessage.content(message))
               : RpcMessage.error(new ServerNotReadyException("the quorum is starting or closed"));
-      case RpcMessage.OBSERVE -> observe(Membership.asking(RpcMessage.content(message)));
+      case RpcMessage.OBSERVE -> observe(Peers.decode(RpcMessage.content(message)));
       default ->
           current == null
               ? RpcMessage.error(new ServerNotReadyException("the quorum is starting"))
@@ -486,7 +487,13 @@ public final class RatisMetadataLog implements MetadataLog {
     };
   }
 
-  private ByteBuffer observe(Quorum.Voter node) throws IOException {
+  private ByteBuffer observe(Quorum.Voter node) throws InterruptedException {
+    Quorum.Description now = quorum().describe();
+    for (Quorum.Voter voter : now.voters()) {
+      if (voter.nodeId() == now.leaderId() && voter.nodeId() != settings.self().nodeId()) {
+        return RpcMessage.redirect(Peers.encode(voter));
+      }
+    }
     try {
       return started().observe(node)
           ? RpcMessage.answer(ByteBuffer.allocate(0))

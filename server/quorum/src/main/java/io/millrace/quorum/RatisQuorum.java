@@ -7,6 +7,7 @@ import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.quorum.Reconfigurations.Nodes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,20 +16,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
-import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -45,10 +39,13 @@ import org.slf4j.LoggerFactory;
 final class RatisQuorum implements Quorum {
   private static final Logger LOG = LoggerFactory.getLogger(RatisQuorum.class);
 
-  /// The pause before a change is retried.
+  /// The pause between two looks at a condition.
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   private static final Duration MOMENT = Duration.ofSeconds(1);
+
+  /// The timeout of one request to a node that is to become a voter, which includes its login.
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
 
   /// How long the engine may take to transfer leadership to another voter.
   private static final Duration LONGEST_TRANSFER = Duration.ofSeconds(10);
@@ -60,6 +57,8 @@ final class RatisQuorum implements Quorum {
   private final LogStateMachine machine;
   private final Leader leader;
   private final Followers followers;
+  private final QuorumTransport transport;
+  private final Reconfigurations changes;
 
   /// When each lagging follower was last caught up, in wall-clock milliseconds.
   private final ConcurrentMap<RaftPeerId, Long> caughtUpMs = new ConcurrentHashMap<>();
@@ -74,7 +73,8 @@ final class RatisQuorum implements Quorum {
       RunningEngine engine,
       LogStateMachine machine,
       Leader leader,
-      Followers followers) {
+      Followers followers,
+      QuorumTransport transport) {
     this.clock = clock;
     this.settings = settings;
     this.addresses = addresses;
@@ -82,6 +82,8 @@ final class RatisQuorum implements Quorum {
     this.machine = machine;
     this.leader = leader;
     this.followers = followers;
+    this.transport = transport;
+    this.changes = new Reconfigurations(clock, engine);
   }
 
   @Override
@@ -105,7 +107,7 @@ final class RatisQuorum implements Quorum {
         machine.nextOffset(),
         voters.stream().map(voter -> withCurrentAddress(kept, voter)).toList(),
         replicas,
-        observers(division).stream().map(each -> replica(division, each)).toList());
+        Nodes.of(kept).observers().stream().map(each -> replica(division, each)).toList());
   }
 
   @Override
@@ -155,12 +157,12 @@ final class RatisQuorum implements Quorum {
       return;
     }
     try {
-      Nodes now = new Nodes(Peers.voters(kept.getCurrentPeers()), observers(division));
+      Nodes now = Nodes.of(kept);
       List<Voter> moved = now.voters().stream().map(voter -> addresses.now(kept, voter)).toList();
       // The engine does not see a new address as a change, but it does see a new priority. The
       // value does not matter, since all voters have the same.
       int priority = 1 - Objects.requireNonNull(kept.getPeer(engine.id())).getPriority();
-      var _ = begin(now, now.withVoters(moved), priority);
+      var _ = changes.begin(now, now.withVoters(moved), priority);
     } finally {
       changing.unlock();
     }
@@ -175,10 +177,6 @@ final class RatisQuorum implements Quorum {
 
   private long matchIndex(RaftPeerId id) {
     return followers.info(id).map(FollowerInfo::getMatchIndex).orElse(-1L);
-  }
-
-  private static List<Voter> observers(RaftServer.Division division) {
-    return Peers.voters(division.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER));
   }
 
   private Replica replica(RaftServer.Division division, Voter voter) {
@@ -205,25 +203,60 @@ final class RatisQuorum implements Quorum {
         caughtUpMs.getOrDefault(id, -1L));
   }
 
-  /// The voters and observers of the quorum.
-  private record Nodes(List<Voter> voters, List<Voter> observers) {
-    Nodes withVoters(List<Voter> others) {
-      return new Nodes(others, observers);
-    }
-
-    Nodes withObservers(List<Voter> others) {
-      return new Nodes(voters, others);
-    }
-  }
-
   @Override
   public void addVoter(Voter voter, Deadline deadline)
       throws CommandFailedException, InterruptedException {
+    awaitResponse(voter, deadline);
     beginChanging(deadline);
     try {
       add(voter, deadline);
     } finally {
       changing.unlock();
+    }
+  }
+
+  /// Waits until the node responds at the given address. An attempt to add it elsewhere would keep
+  /// it from being an observer, and so from getting metadata, until the attempt has failed.
+  private void awaitResponse(Voter voter, Deadline deadline)
+      throws CommandFailedException, InterruptedException {
+    while (true) {
+      checkIsNew(voter);
+      try {
+        transport.call(voter, RpcMessage.ping(), deadline.earlier(clock.deadlineIn(PING_TIMEOUT)));
+        return;
+      } catch (IOException e) {
+        clock.sleep(QuorumRpc.RETRY_PAUSE);
+        if (clock.isPast(deadline)) {
+          throw new CommandFailedException(
+              ErrorCode.REQUEST_TIMED_OUT,
+              "Node %d does not respond at %s:%d: %s"
+                  .formatted(voter.nodeId(), voter.host(), voter.port(), e.getMessage()));
+        }
+      }
+    }
+  }
+
+  /// A node may take over the address of one that has stopped.
+  private void checkIsNew(Voter voter) throws CommandFailedException {
+    int id = voter.nodeId();
+    Nodes now = changes.nodesAsLeader();
+    if (now.voters().stream().anyMatch(each -> each.nodeId() == id)) {
+      throw new CommandFailedException(
+          ErrorCode.DUPLICATE_VOTER,
+          "Node %d is a voter already. Remove it first, if its directory was lost".formatted(id));
+    }
+    for (Voter other : Stream.concat(now.voters().stream(), now.observers().stream()).toList()) {
+      if (other.nodeId() != id
+          && Addresses.isAt(other, voter)
+          && isRecent(
+              Peers.id(other),
+              FollowerInfo::getLastRpcResponseTime,
+              settings.electionTimeoutMin())) {
+        throw new CommandFailedException(
+            ErrorCode.INVALID_VOTER_KEY,
+            "%s:%d is the address of node %d. Give the controller listener of node %d"
+                .formatted(voter.host(), voter.port(), other.nodeId(), id));
+      }
     }
   }
 
@@ -245,16 +278,11 @@ final class RatisQuorum implements Quorum {
   private void add(Voter voter, Deadline deadline)
       throws CommandFailedException, InterruptedException {
     int id = voter.nodeId();
-    Nodes before = nodesAsLeader();
-    if (before.voters().stream().anyMatch(each -> each.nodeId() == id)) {
-      throw new CommandFailedException(
-          ErrorCode.DUPLICATE_VOTER,
-          "Node %d is a voter already. Remove it first, if its directory was lost".formatted(id));
-    }
+    checkIsNew(voter);
     // The engine assumes that a former observer still has its log, but its directory may have been
     // wiped. Only for a new node does it wait until the node has caught up.
-    change(now -> now.withObservers(without(now.observers(), id)), deadline);
-    change(
+    changes.make(now -> now.withObservers(without(now.observers(), id)), deadline);
+    changes.make(
         now -> {
           List<Voter> grown = new ArrayList<>(without(now.voters(), id));
           grown.add(voter);
@@ -277,9 +305,9 @@ final class RatisQuorum implements Quorum {
   @GuardedBy("changing")
   private void remove(int nodeId, Uuid directoryId, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    Nodes before = nodesAsLeader();
+    Nodes before = changes.nodesAsLeader();
     if (find(before.observers(), nodeId, directoryId).isPresent()) {
-      change(now -> now.withObservers(without(now.observers(), nodeId)), deadline);
+      changes.make(now -> now.withObservers(without(now.observers(), nodeId)), deadline);
       return;
     }
     Voter leaving =
@@ -298,7 +326,7 @@ final class RatisQuorum implements Quorum {
         handLeadershipOver(deadline);
       } catch (CommandFailedException e) {
         // A voter other than the intended one may have become leader, and can do the rest.
-        var _ = divisionAsLeader();
+        var _ = changes.divisionAsLeader();
         throw e;
       }
       throw new CommandFailedException(
@@ -307,7 +335,7 @@ final class RatisQuorum implements Quorum {
               .formatted(nodeId));
     }
     awaitMajority(without(before.voters(), nodeId), nodeId, deadline);
-    change(now -> now.withVoters(without(now.voters(), nodeId)), deadline);
+    changes.make(now -> now.withVoters(without(now.voters(), nodeId)), deadline);
   }
 
   /// Waits until the other voters have a majority without the one that leaves. Otherwise they would
@@ -346,21 +374,27 @@ final class RatisQuorum implements Quorum {
             .isPresent();
   }
 
-  /// Makes a node that was removed from the voters an observer. Returns whether it is one by now,
-  /// or a voter again. If not, the node must ask again.
-  boolean observe(Voter node) throws CommandFailedException {
+  /// Makes a node that was removed from the voters an observer at its present address. Returns
+  /// whether it is one by now, or a voter again. If not, the node must ask again.
+  boolean observe(Voter node) throws CommandFailedException, InterruptedException {
     if (!changing.tryLock()) {
       return false;
     }
     try {
-      Nodes now = nodesAsLeader();
-      if (Stream.concat(now.voters().stream(), now.observers().stream())
-          .anyMatch(each -> Peers.id(each).equals(Peers.id(node)))) {
+      Nodes now = changes.nodesAsLeader();
+      Optional<Voter> known = find(now.observers(), node.nodeId(), node.directoryId());
+      if (find(now.voters(), node.nodeId(), node.directoryId()).isPresent()
+          || known.filter(each -> Addresses.isAt(each, node)).isPresent()) {
         return true;
       }
+      // The engine does not see a new address as a change. The next request adds the node again.
       List<Voter> following = new ArrayList<>(without(now.observers(), node.nodeId()));
-      following.add(node);
-      var _ = begin(now, now.withObservers(following));
+      if (known.isEmpty()) {
+        following.add(node);
+      } else {
+        LOG.info("Node {} has moved to {}:{}", node.nodeId(), node.host(), node.port());
+      }
+      changes.attempt(now, now.withObservers(following));
       return false;
     } finally {
       changing.unlock();
@@ -377,100 +411,11 @@ final class RatisQuorum implements Quorum {
     return nodes.stream().filter(each -> each.nodeId() != nodeId).toList();
   }
 
-  private Nodes nodesAsLeader() throws CommandFailedException {
-    RaftServer.Division division = divisionAsLeader();
-    return new Nodes(Peers.voters(division.getRaftConf().getCurrentPeers()), observers(division));
-  }
-
-  private RaftServer.Division divisionAsLeader() throws CommandFailedException {
-    try {
-      RaftServer.Division division = engine.division();
-      if (division.getInfo().isLeaderReady()) {
-        return division;
-      }
-    } catch (IOException e) {
-      throw Replies.failed(e);
-    }
-    throw new CommandFailedException(
-        ErrorCode.NOT_CONTROLLER, "This node does not lead the metadata quorum");
-  }
-
-  /// Changes the voters or observers, retrying until `deadline`. Another change may be in progress,
-  /// such as a node becoming an observer, or a new voter may be slow to catch up. `wanted` is
-  /// applied to the current state on each attempt, so that no concurrent change is undone.
-  private void change(UnaryOperator<Nodes> wanted, Deadline deadline)
-      throws CommandFailedException, InterruptedException {
-    while (true) {
-      Nodes now = nodesAsLeader();
-      Nodes next = wanted.apply(now);
-      if (next.equals(now)) {
-        return;
-      }
-      int epoch = describe().leaderEpoch();
-      CompletableFuture<RaftClientReply> answer = begin(now, next);
-      try {
-        Replies.await(answer, clock, deadline);
-        return;
-      } catch (CommandFailedException e) {
-        @Nullable Throwable failure = Replies.failure(answer);
-        if (failure instanceof IllegalStateException) {
-          throw resignAfter(failure, epoch);
-        }
-        boolean passes =
-            failure instanceof ReconfigurationInProgressException
-                || failure instanceof ReconfigurationTimeoutException;
-        if (!passes || clock.isPast(deadline)) {
-          throw e;
-        }
-        clock.sleep(PAUSE);
-      }
-    }
-  }
-
-  /// The engine can keep the log appender of a node that has left. Adding that node fails halfway,
-  /// and the engine then refuses every change until its term ends.
-  private CommandFailedException resignAfter(Throwable failure, int epoch)
-      throws InterruptedException {
-    LOG.warn(
-        "Starting a new election, because the voters cannot change in epoch {}: {}",
-        epoch,
-        failure.toString());
-    return engine.resign(epoch, clock)
-        ? new CommandFailedException(
-            ErrorCode.NOT_CONTROLLER,
-            "The leader has resigned, so that the next one can change the voters")
-        : Replies.failed(failure);
-  }
-
-  private CompletableFuture<RaftClientReply> begin(Nodes now, Nodes next) {
-    return begin(now, next, 0);
-  }
-
-  /// Begins a change, which fails if the voters and observers are not those in `now`.
-  private CompletableFuture<RaftClientReply> begin(Nodes now, Nodes next, int priority) {
-    try {
-      SetConfigurationRequest.Arguments change =
-          SetConfigurationRequest.Arguments.newBuilder()
-              .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-              .setServersInCurrentConf(Peers.peers(now.voters()))
-              .setListenersInCurrentConf(Peers.peers(now.observers()))
-              .setServersInNewConf(
-                  Peers.peers(next.voters()).stream()
-                      .map(peer -> RaftPeer.newBuilder(peer).setPriority(priority).build())
-                      .toList())
-              .setListenersInNewConf(Peers.peers(next.observers()))
-              .build();
-      return engine.configure(change);
-    } catch (IOException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
   /// Transfers leadership to the voter with the longest log, if this node leads and is not the only
   /// voter.
   void handLeadershipOver(Deadline deadline) throws CommandFailedException, InterruptedException {
     Optional<RaftPeerId> heir =
-        nodesAsLeader().voters().stream()
+        changes.nodesAsLeader().voters().stream()
             .map(Peers::id)
             .filter(id -> !id.equals(engine.id()))
             .max(Comparator.comparingLong(this::matchIndex));

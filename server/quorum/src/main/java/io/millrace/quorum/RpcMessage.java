@@ -37,6 +37,9 @@ final class RpcMessage {
   private static final byte GROUP_MISMATCH = 2;
   private static final byte NOT_READY = 3;
 
+  /// Names the leader, which the request is for. Earlier versions take it for an error.
+  private static final byte REDIRECT = 4;
+
   private RpcMessage() {}
 
   static ByteBuffer request(byte kind, AbstractMessage content) throws IOException {
@@ -50,6 +53,18 @@ final class RpcMessage {
 
   static ByteBuffer of(byte kind, ByteBuffer content) {
     return ByteBuffer.allocate(1 + content.remaining()).put(kind).put(content).flip();
+  }
+
+  static ByteBuffer ping() {
+    return of(PING, ByteBuffer.allocate(0));
+  }
+
+  static ByteBuffer redirect(ByteBuffer leader) {
+    return of(REDIRECT, leader);
+  }
+
+  static boolean isRedirect(ByteBuffer answer) {
+    return kind(answer) == REDIRECT;
   }
 
   static ByteBuffer answer(ByteBuffer content) {

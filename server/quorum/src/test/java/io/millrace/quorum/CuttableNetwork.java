@@ -35,6 +35,7 @@ final class CuttableNetwork {
   private volatile long bytesPerSecond = Long.MAX_VALUE;
   private volatile Duration voteDelay = Duration.ZERO;
   private volatile String domain = "";
+  private final Map<Integer, String> ownDomains = new ConcurrentHashMap<>();
 
   CuttableNetwork(Clock clock) {
     this.clock = clock;
@@ -81,13 +82,18 @@ final class CuttableNetwork {
     domain = newDomain;
   }
 
+  /// One node is reached at another address from now on.
+  void move(int node, String newDomain) {
+    ownDomains.put(node, newDomain);
+  }
+
   /// A voter with the address at which it is reached.
   Voter whereItIs(Voter voter) {
     return new Voter(
         voter.nodeId(),
         voter.directoryId(),
         voter.listener(),
-        TestQuorum.voter(voter.nodeId()).host() + domain,
+        TestQuorum.voter(voter.nodeId()).host() + ownDomains.getOrDefault(voter.nodeId(), domain),
         voter.port());
   }
 

@@ -385,12 +385,13 @@ class RatisMetadataLogTest {
   }
 
   @Test
-  void aNodeThatIsNotThereDoesNotKeepTheLeaderBusy() throws Exception {
+  void aNodeThatIsNotReadyDoesNotKeepTheLeaderBusy() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
       TestQuorum.Node leader = quorum.start(1, TestQuorum.voters(1));
       for (int i = 0; i < 30; i++) {
         quorum.commit("r" + i);
       }
+      var _ = quorum.open(2, List.of());
       long beginNs = System.nanoTime();
       Deadline soon = quorum.host.clock().deadlineIn(Duration.ofMillis(300));
       assertFails(
@@ -436,41 +437,6 @@ class RatisMetadataLogTest {
       quorum.commit("last");
       quorum.assertAllEqual();
     }
-  }
-
-  @Test
-  void anObserverThatWasAwayDuringAFailedPromotionFollowsAgain() throws Exception {
-    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
-      quorum.startAll(1, 2, 3);
-      quorum.commit("first");
-      int away = quorum.leader().id() % 3 + 1;
-      quorum.leader().log().quorum().removeVoter(away, new Uuid(5, away), Deadline.NEVER);
-      quorum.await("an observer", () -> !observers(quorum).isEmpty());
-      quorum.commit("observed");
-      quorum.assertAllEqual();
-      quorum.stop(away);
-
-      while (!observers(quorum).isEmpty()) {
-        Deadline soon = quorum.host.clock().deadlineIn(Duration.ofSeconds(1));
-        assertThatThrownBy(
-                () -> quorum.leader().log().quorum().addVoter(TestQuorum.voter(away), soon))
-            .isInstanceOf(CommandFailedException.class);
-      }
-      // The end of its term also ends the leader's attempts to reach the node.
-      int leader = quorum.leader().id();
-      quorum.stop(leader);
-      quorum.start(leader, TestQuorum.voters(1, 2, 3));
-      quorum.commit("while it is away");
-      quorum.start(away, TestQuorum.voters(1, 2, 3));
-
-      quorum.assertAllEqual();
-    }
-  }
-
-  private static List<Quorum.Replica> observers(TestQuorum quorum) {
-    return quorum.leaderNow().stream()
-        .flatMap(leader -> leader.log().quorum().describe().observers().stream())
-        .toList();
   }
 
   /// Has the leader remove the other running node. Returns the error.

@@ -31,16 +31,38 @@ final class StaleAppenderTest {
       RatisMetadataLog log = quorum.start(1, TestQuorum.voters(1)).log();
       Quorum leader = log.quorum();
       quorum.commit("before");
+      TestQuorum.Node joining = quorum.open(2, List.of());
       plantAppender(log, second);
 
       assertThatExceptionOfType(CommandFailedException.class)
           .isThrownBy(() -> leader.addVoter(second, Deadline.NEVER))
           .withMessageContaining("has resigned");
       quorum.commit("after");
-      quorum.start(2, List.of());
+      joining.log().follow(joining.recorder());
       leader.addVoter(second, Deadline.NEVER);
 
       assertThat(leader.describe().voters()).hasSize(2);
+    }
+  }
+
+  @Test
+  void theNodeBecomesAnObserverInTheNextTerm(@TempDir Path directory) throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.electAfter(Duration.ofSeconds(3));
+      Quorum.Voter second = TestQuorum.voter(2);
+      RatisMetadataLog log = quorum.start(1, TestQuorum.voters(1)).log();
+      quorum.commit("before");
+      plantAppender(log, second);
+      TestQuorum.Node joining = quorum.start(2, List.of());
+
+      while (log.quorum().describe().observers().isEmpty()) {
+        var _ = log.answer(RpcMessage.of(RpcMessage.OBSERVE, Peers.encode(second)));
+        quorum.host.clock().sleep(QuorumRpc.RETRY_PAUSE);
+      }
+
+      quorum.commit("after");
+      quorum.assertAllEqual();
+      assertThat(joining.recorder().names()).contains("before", "after");
     }
   }
 

@@ -94,8 +94,8 @@ final class TestQuorum implements AutoCloseable {
     return node;
   }
 
-  /// Opens the log of a node, formatting it if it is new.
-  private Node open(int id, List<Voter> voters) throws IOException {
+  /// Opens the log of a node, formatting it if it is new. The node responds, but does not follow.
+  Node open(int id, List<Voter> voters) throws IOException {
     QuorumSettings settings = settings(id, voters);
     if (!RatisMetadataLog.isFormatted(host, settings)) {
       host.disk().createDirectories(directory.resolve("node" + id));

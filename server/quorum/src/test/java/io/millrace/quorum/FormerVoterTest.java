@@ -1,0 +1,139 @@
+package io.millrace.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.millrace.host.Deadline;
+import io.millrace.metadata.CommandFailedException;
+import io.millrace.metadata.log.Quorum;
+import io.millrace.metadata.log.Quorum.Voter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node that was removed from the voters gets the metadata, whatever has happened while it was
+/// down. Node 1 leads at first.
+@Timeout(300)
+@Tag("slow")
+final class FormerVoterTest {
+  private static final Voter SECOND = TestQuorum.voter(2);
+
+  @TempDir private Path directory;
+
+  @Test
+  void itWasDroppedAsAnObserver() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      Quorum leader = startWithObserver(quorum);
+      quorum.stop(2);
+      // A promotion begins like this, and may then fail.
+      leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER);
+      quorum.commit("while it is down");
+      quorum.start(2, List.of());
+
+      quorum.assertAllEqual();
+    }
+  }
+
+  @Test
+  void itHasAnotherAddress() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      var _ = startWithObserver(quorum);
+      quorum.stop(2);
+      quorum.network.move(2, ".example");
+      quorum.commit("while it is down");
+      quorum.start(2, List.of());
+
+      quorum.assertAllEqual();
+    }
+  }
+
+  @Test
+  void itKnowsNeitherItsRemovalNorTheLeader() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.electAfter(Duration.ofSeconds(3));
+      Quorum first = quorum.start(1, TestQuorum.voters(1)).log().quorum();
+      quorum.commit("alone");
+      for (int id : List.of(2, 3)) {
+        quorum.start(id, List.of());
+        first.addVoter(TestQuorum.voter(id), Deadline.NEVER);
+      }
+      quorum.awaitEverywhere(quorum.commit("with three"));
+      quorum.stop(2);
+      change(quorum, leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
+      quorum.start(4, List.of());
+      change(quorum, leader -> leader.addVoter(TestQuorum.voter(4), Deadline.NEVER));
+      for (int id : List.of(1, 3)) {
+        Voter old = TestQuorum.voter(id);
+        change(quorum, leader -> leader.removeVoter(id, old.directoryId(), Deadline.NEVER));
+      }
+      quorum.commit("with a new leader");
+      assertThat(quorum.leader().id()).isEqualTo(4);
+      quorum.start(2, List.of());
+
+      quorum.assertAllEqual();
+    }
+  }
+
+  @Test
+  void aPromotionAtAWrongAddressLeavesItAnObserver() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      Quorum leader = startWithObserver(quorum);
+      // It could not ask to become an observer again.
+      quorum.network.cut(2, 1);
+
+      Deadline soon = quorum.host.clock().deadlineIn(Duration.ofMillis(300));
+      assertThatExceptionOfType(CommandFailedException.class)
+          .isThrownBy(() -> leader.addVoter(secondAt("typo"), soon))
+          .withMessageContaining("Node 2 does not respond at typo:9093");
+      assertThatExceptionOfType(CommandFailedException.class)
+          .isThrownBy(() -> leader.addVoter(secondAt("node1"), Deadline.NEVER))
+          .withMessageContaining("node1:9093 is the address of node 1");
+
+      assertThat(leader.describe().observers()).hasSize(1);
+    }
+  }
+
+  private static Voter secondAt(String host) {
+    return new Voter(2, SECOND.directoryId(), SECOND.listener(), host, SECOND.port());
+  }
+
+  /// Returns the only voter. Node 2 is its observer, and knows that.
+  private static Quorum startWithObserver(TestQuorum quorum) throws Exception {
+    quorum.electAfter(Duration.ofSeconds(3));
+    Quorum first = quorum.start(1, TestQuorum.voters(1)).log().quorum();
+    quorum.commit("alone");
+    quorum.start(2, List.of());
+    first.addVoter(SECOND, Deadline.NEVER);
+    change(quorum, leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
+    quorum.await("an observer", () -> !first.describe().observers().isEmpty());
+    quorum.awaitEverywhere(quorum.commit("observed"));
+    return first;
+  }
+
+  private interface Change {
+    void make(Quorum leader) throws CommandFailedException, InterruptedException;
+  }
+
+  /// A leader that is to be removed only hands its leadership over.
+  private static void change(TestQuorum quorum, Change change) throws Exception {
+    while (true) {
+      try {
+        change.make(quorum.leader().log().quorum());
+        return;
+      } catch (CommandFailedException e) {
+        switch (e.error()) {
+          case NOT_CONTROLLER, REQUEST_TIMED_OUT ->
+              quorum.host.clock().sleep(QuorumRpc.RETRY_PAUSE);
+          case DUPLICATE_VOTER, VOTER_NOT_FOUND -> {
+            return; // An earlier attempt has succeeded.
+          }
+          default -> throw e;
+        }
+      }
+    }
+  }
+}
