@@ -29,6 +29,7 @@ final class Remove extends AdminCommand {
   private static final long SILENCE_MS = 3_000;
 
   private static final int POLLS_UNTIL_HINT = 60;
+  private static final int POLLS_FOR_OBSERVER = 20;
   private static final int MAX_NAMES = 10;
 
   @Parameters(paramLabel = "ID", description = "The node to remove.")
@@ -49,9 +50,7 @@ final class Remove extends AdminCommand {
     Optional<DescribeClusterResponse.DescribeClusterBroker> broker = broker(client.cluster());
     DescribeQuorumResponse.PartitionData quorum = retries.get(() -> quorum(client));
     boolean isVoter = replica(quorum.currentVoters()).isPresent();
-    if (broker.isEmpty() && !isVoter && replica(quorum.observers()).isEmpty()) {
-      throw new IOException("there is no node " + node);
-    }
+    boolean isListed = broker.isPresent() || isVoter || replica(quorum.observers()).isPresent();
     if (isVoter && quorum.currentVoters().size() == 1) {
       throw new IOException(
           "node %d is the only voter: add another with 'millrace cluster add-voter' first"
@@ -70,6 +69,10 @@ final class Remove extends AdminCommand {
     if (!confirmation.confirm(() -> describe(client, quorum, needsDrain))) {
       return;
     }
+    // A controller whose vote was taken may have only its registration, which brokers do not list.
+    if (!isListed && !retries.get(() -> client.unregisterController(node))) {
+      throw new IOException("there is no node " + node);
+    }
     if (needsDrain) {
       Drain.drain(client, retries, node, out);
     }
@@ -77,6 +80,9 @@ final class Remove extends AdminCommand {
       retries.run(() -> client.removeVoter(node));
       out.println(RemoveVoter.outcome(client, node, RemoveVoter.voters(quorum)));
       out.flush();
+    }
+    if (!isListed || (isVoter && broker.filter(each -> each.isFenced()).isEmpty())) {
+      awaitObserver(client, retries);
     }
     if (broker.isPresent()) {
       retries.run(() -> client.setMode(node, BrokerMode.REMOVED));
@@ -111,6 +117,17 @@ final class Remove extends AdminCommand {
     }
     steps.add(needsDrain ? "stop and unregister it" : "unregister it once it has stopped");
     return "remove node %d for good: %s".formatted(node, String.join("; ", steps));
+  }
+
+  /// A former voter that runs asks to become an observer. Until then it looks as if it had stopped.
+  private void awaitObserver(ClusterOperations client, Retries retries)
+      throws IOException, InterruptedException {
+    for (int polls = 0;
+        polls < POLLS_FOR_OBSERVER
+            && replica(retries.get(() -> quorum(client)).observers()).isEmpty();
+        polls++) {
+      Retries.pause();
+    }
   }
 
   /// A broker stops by itself. A node that is only a controller has to be stopped by the operator.

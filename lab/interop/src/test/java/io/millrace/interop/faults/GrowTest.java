@@ -10,6 +10,7 @@ import io.millrace.bench.peer.Repository;
 import io.millrace.interop.BrokerProcessExtension;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.KafkaTools;
+import io.millrace.interop.Shell;
 import io.millrace.nodes.NodeAddress;
 import io.millrace.nodes.NodeProcess;
 import java.io.IOException;
@@ -74,7 +75,17 @@ final class GrowTest {
 
       join(other, 3);
       KafkaClients.await("the removal of node 2", () -> removeVoter(2).exitCode() == 0);
+      KafkaClients.await("its return", () -> addVoter(2, controller.address()).exitCode() == 0);
+      Shell shell = new Shell(folder, serving.bootstrap());
+      shell.run("millrace cluster remove 2 > removal 2>&1 &");
+      KafkaClients.await(
+          "the request to stop node 2",
+          () -> shell.run("cat removal").out().contains("stop node 2 now"));
       assertThat(controller.stop()).isZero();
+      KafkaClients.await(
+          "the end of the removal",
+          () -> shell.run("cat removal").out().contains("node 2 is removed"));
+      assertThat(cluster("remove", "2").errors()).contains("there is no node 2");
 
       clients.createTopic("new", 1);
       produce(clients, "two");

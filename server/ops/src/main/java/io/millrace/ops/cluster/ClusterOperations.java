@@ -434,15 +434,22 @@ public final class ClusterOperations {
     if (broker.errorCode() != ErrorCode.BROKER_ID_NOT_REGISTERED.code()) {
       check(broker.errorCode(), broker.errorMessage());
     }
+    var _ = unregisterController(id);
+  }
+
+  /// Returns false if no controller with this id is registered.
+  public boolean unregisterController(int id) throws IOException {
     var controller =
         (UnregisterControllerResponse)
             send(
                 ApiKey.UNREGISTER_CONTROLLER,
                 0,
                 UnregisterControllerRequest.builder().controllerId(id).build());
-    if (controller.errorCode() != ErrorCode.CONTROLLER_ID_NOT_REGISTERED.code()) {
-      check(controller.errorCode(), controller.errorMessage());
+    if (controller.errorCode() == ErrorCode.CONTROLLER_ID_NOT_REGISTERED.code()) {
+      return false;
     }
+    check(controller.errorCode(), controller.errorMessage());
+    return true;
   }
 
   /// Describes the balancer's plan, with at most `maxMoves` moves.
