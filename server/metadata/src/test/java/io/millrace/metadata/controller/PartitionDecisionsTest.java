@@ -34,11 +34,14 @@ import io.millrace.metadata.controller.partition.ElectLeaders;
 import io.millrace.metadata.controller.partition.ElectLeaders.ElectionType;
 import io.millrace.metadata.controller.partition.Moved;
 import io.millrace.metadata.controller.partition.RetryElections;
+import io.millrace.metadata.controller.partition.SetBrokerMode;
 import io.millrace.metadata.controller.topic.CreatePartitions;
 import io.millrace.metadata.controller.topic.CreatePartitions.MorePartitions;
 import io.millrace.metadata.controller.topic.CreateTopics.ManualAssignment;
 import io.millrace.metadata.controller.topic.CreateTopics.NewTopic;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.Placement;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
@@ -459,6 +462,61 @@ class PartitionDecisionsTest {
     assertThat(partition().replicas()).hasSize(5);
     submit(new CreatePartitions(List.of(new MorePartitions("t", 2, null)), false));
     assertThat(Clusters.partition(image, "t", 1).replicas()).hasSize(3);
+  }
+
+  /// Leaves broker 4 as the leader, and the only replica in sync, during a move to 4, 5 and 3.
+  private void moveUntilOnlyTheNewReplicaIsLeft() {
+    set("min.insync.replicas", "1");
+    assertThat(reassign(List.of(4, 5, 3), true)).isEqualTo(ErrorCode.NONE);
+    assertThat(propose(proposal(1, 2, 3, 4))).isEqualTo(ErrorCode.NONE);
+    List.of(1, 2, 3).forEach(this::fence);
+    assertThat(partition().isr()).containsExactly(4);
+  }
+
+  @Test
+  void aDrainDoesNotTakeBackTheOnlyCompleteReplica() {
+    set("unclean.leader.election.enable", "true");
+    moveUntilOnlyTheNewReplicaIsLeft();
+
+    assertThat(submit(new SetBrokerMode(4, BrokerMode.DRAINING))).isEqualTo(Outcome.DONE);
+
+    assertThat(partition().leader()).isEqualTo(4);
+  }
+
+  @Test
+  void noReassignmentDropsTheLastKnownLeader() {
+    set("durability", "replicated");
+    moveUntilOnlyTheNewReplicaIsLeft();
+    fence(4);
+    restart(4, -1);
+    assertThat(partition().elr()).isEmpty();
+    assertThat(partition().lastKnownElr()).containsExactly(4);
+
+    assertThat(reassign(null, true)).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+    assertThat(reassign(List.of(5, 2, 3), true)).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+    assertThat(submit(new SetBrokerMode(4, BrokerMode.DRAINING))).isEqualTo(Outcome.DONE);
+
+    assertThat(partition().replicas()).contains(4);
+  }
+
+  @Test
+  void anUncleanElectionTakesTheBalancersCopyOnlyByOrder() {
+    set("unclean.leader.election.enable", "true");
+    submit(
+        new AlterPartitionReassignments(
+            List.of(new ReassignPartition("t", 0, List.of(4, 2, 3))),
+            true,
+            new Placement(false, true, true)));
+    List.of(2, 3, 1).forEach(this::fence);
+    assertThat(partition().hasLeader()).isFalse();
+
+    unfence(2);
+    assertThat(partition().leader()).isEqualTo(2);
+
+    fence(2);
+    assertThat(errors(ElectionType.UNCLEAN, List.of(new TopicPartition("t", 0))))
+        .containsExactly(ErrorCode.NONE);
+    assertThat(partition().leader()).isEqualTo(4);
   }
 
   private ErrorCode reassign(@Nullable List<Integer> replicas, boolean allowsOtherCount) {

@@ -87,7 +87,7 @@ public record AlterPartitionReassignments(
     List<Integer> removing = minus(original, target);
     List<Integer> replicas = new ArrayList<>(target);
     replicas.addAll(removing);
-    if (loses(change, replicas)) {
+    if (!change.rules().allowsUncleanElection() && loses(change, replicas)) {
       return invalid(
           "Only %s are in sync, and the assignment of partition %d keeps too few of them"
               .formatted(partition.isr(), wanted.partition()));
@@ -119,7 +119,7 @@ public record AlterPartitionReassignments(
           "Partition %d of topic '%s' is not being reassigned"
               .formatted(wanted.partition(), wanted.topic()));
     }
-    if (!tryRevert(change, changes)) {
+    if (!tryRevert(change, changes, change.rules().allowsUncleanElection())) {
       return invalid(
           "Partition %d of topic '%s' cannot go back to %s: too few of them are in sync"
               .formatted(wanted.partition(), wanted.topic(), partition.originalReplicas()));
@@ -130,10 +130,17 @@ public record AlterPartitionReassignments(
   }
 
   /// Makes `change` cancel the reassignment. Returns false, and leaves it as it is, if too few of
-  /// the original replicas are in sync.
+  /// the original replicas are in sync. Unclean elections do not change that: they give records up
+  /// to get a leader, whereas this could delete the log of a healthy one.
   static boolean tryRevert(PartitionChange change, PartitionChanges changes) {
+    return tryRevert(change, changes, false);
+  }
+
+  /// @param mayLose as in Kafka, an operator's own cancellation may, with unclean elections
+  private static boolean tryRevert(
+      PartitionChange change, PartitionChanges changes, boolean mayLose) {
     List<Integer> original = change.before().originalReplicas();
-    if (original.isEmpty() || loses(change, original)) {
+    if (original.isEmpty() || (!mayLose && loses(change, original))) {
       return false;
     }
     // The original order is lost. With the leader first, no election follows the balancer's move.
@@ -146,12 +153,14 @@ public record AlterPartitionReassignments(
     return true;
   }
 
-  /// Whether too few of `replicas` have all committed records.
+  /// Whether too few of `replicas` have all committed records. If no replica is known to have them,
+  /// the last leader has the most.
   private static boolean loses(PartitionChange change, List<Integer> replicas) {
     Partition partition = change.before();
-    TopicRules.Rules rules = change.rules();
-    return !rules.allowsUncleanElection()
-        && !PartitionChange.keepsEnough(partition.isr(), partition.elr(), replicas, rules.minIsr());
+    return partition.isr().isEmpty() && partition.elr().isEmpty()
+        ? !replicas.containsAll(partition.lastKnownElr())
+        : !PartitionChange.keepsEnough(
+            partition.isr(), partition.elr(), replicas, change.rules().minIsr());
   }
 
   private static List<Integer> minus(List<Integer> list, List<Integer> out) {

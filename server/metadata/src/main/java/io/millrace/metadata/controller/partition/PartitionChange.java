@@ -54,6 +54,7 @@ public final class PartitionChange {
   private boolean recovering;
   private boolean isElectedUncleanly;
   private boolean allowsUnclean;
+  private boolean isUncleanOrdered;
   private boolean wantsPreferred;
   private boolean isIsrProposed;
   private final Set<Integer> suspects = new LinkedHashSet<>();
@@ -132,6 +133,7 @@ public final class PartitionChange {
   /// Allows the election of a replica that may lack committed records, if no other can lead.
   PartitionChange unclean() {
     this.allowsUnclean = true;
+    this.isUncleanOrdered = true;
     return this;
   }
 
@@ -285,7 +287,7 @@ public final class PartitionChange {
   /// count as eligible.
   private void electUnclean() {
     Optional<Integer> last = elr.isEmpty() ? firstActive(lastKnown) : Optional.empty();
-    Optional<Integer> anybody = allowsUnclean ? firstActive(replicas) : Optional.empty();
+    Optional<Integer> anybody = allowsUnclean ? uncleanCandidate() : Optional.empty();
     Optional<Integer> elected = last.or(() -> anybody);
     if (elected.isEmpty()) {
       leader = Partition.NO_LEADER;
@@ -297,6 +299,14 @@ public final class PartitionChange {
     lastKnown = List.of();
     recovering = true;
     isElectedUncleanly = true;
+  }
+
+  /// A replica that is still being copied comes last. The balancer's needs an operator's order:
+  /// nobody has asked for that move, and without it a restart of the only replica loses nothing.
+  private Optional<Integer> uncleanCandidate() {
+    boolean allowsCopy = isUncleanOrdered || !placement.isBalancing();
+    return firstActive(without(replicas, reassignment.adding()::contains))
+        .or(() -> allowsCopy ? firstActive(replicas) : Optional.empty());
   }
 
   /// The first of the least impaired candidates that are active.
