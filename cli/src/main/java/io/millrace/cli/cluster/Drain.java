@@ -107,6 +107,7 @@ final class Drain extends AdminCommand {
       throws IOException, InterruptedException {
     retries.run(() -> client.setMode(broker, BrokerMode.DRAINING));
     int before = -1;
+    int problemPolls = 0;
     for (int stuckPolls = 0; ; Retries.pause()) {
       DescribeBalanceResponse balance = retries.get(() -> client.balance(0));
       BalancedBroker state =
@@ -122,11 +123,11 @@ final class Drain extends AdminCommand {
             "broker %d is draining, but the balancer is paused: run 'millrace cluster balance resume'"
                 .formatted(broker));
       }
-      stuckPolls =
-          state.replicas() == before && !state.problems().isEmpty() && balance.runningMoves() == 0
-              ? stuckPolls + 1
-              : 0;
-      if (stuckPolls == POLLS_UNTIL_HINT) {
+      boolean hasProblem = state.replicas() == before && !state.problems().isEmpty();
+      problemPolls = state.problems().isEmpty() ? 0 : problemPolls + 1;
+      stuckPolls = hasProblem && balance.runningMoves() == 0 ? stuckPolls + 1 : 0;
+      // A move counts as running even if it has no leader to copy from.
+      if (problemPolls == POLLS_UNTIL_HINT) {
         out.printf("waiting: %s%n", Printable.message(String.join("; ", state.problems())));
         out.flush();
       }

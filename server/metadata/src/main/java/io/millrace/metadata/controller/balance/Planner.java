@@ -67,15 +67,23 @@ public final class Planner {
   }
 
   private void evacuate(BrokerView.Role role, Goal goal) {
+    // A node's own slots lack those that are leaving it already.
+    List<Slot> stalled =
+        layout.slots.stream()
+            .filter(slot -> slot.before.isReassigning() && !slot.before.hasLeader())
+            .toList();
     for (Node from : layout.nodes) {
       if (from.is(role)) {
+        stalled.stream()
+            .filter(slot -> slot.before.removing().contains(from.id()))
+            .forEach(slot -> evacuate(slot, from, goal));
         from.slots.forEach(slot -> evacuate(slot, from, goal));
       }
     }
   }
 
   private void evacuate(Slot slot, Node from, Goal goal) {
-    if (slot.before.isReassigning()) {
+    if (slot.before.isReassigning() && slot.before.hasLeader()) {
       return;
     }
     if (!slot.before.hasLeader()) {

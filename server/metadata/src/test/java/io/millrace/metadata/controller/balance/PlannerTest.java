@@ -2,6 +2,7 @@ package io.millrace.metadata.controller.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.Partition;
 import io.millrace.metadata.controller.balance.BrokerView.Role;
 import io.millrace.metadata.controller.partition.Move;
 import io.millrace.metadata.controller.partition.Move.Goal;
@@ -82,6 +83,26 @@ final class PlannerTest {
         .asString()
         .startsWith("2 partitions, such as a-")
         .contains("add a broker");
+  }
+
+  @Test
+  void aMoveWithoutALeaderIsNamed() {
+    cluster.addBrokers(2, _ -> "");
+    cluster.addTopic("a", 0, _ -> List.of());
+    Partition moving =
+        new Partition(
+            List.of(1, 0),
+            List.of(),
+            new Partition.Reassignment(List.of(0), List.of(1)),
+            new Partition.InSync(List.of(), List.of(0), List.of(0)),
+            Partition.Leadership.first(Partition.NO_LEADER),
+            0,
+            -1,
+            Placement.FREE);
+    cluster.topics.put("a", cluster.topic("a").with(0, moving));
+    cluster.roles.put(0, Role.DRAINING);
+
+    assertThat(cluster.plan().problems().get(0)).singleElement().asString().contains("no leader");
   }
 
   @Test
