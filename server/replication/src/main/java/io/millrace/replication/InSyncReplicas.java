@@ -225,6 +225,7 @@ final class InSyncReplicas {
         if (!isr.contains(follower.brokerId)
             && follower.endOffset() >= least
             && follower.startOffset() >= leaderStart
+            && !isLaggingCopy(follower.brokerId, leaderEnd, now)
             && isEligible(follower)) {
           wanted.add(follower.brokerId);
         }
@@ -245,6 +246,12 @@ final class InSyncReplicas {
             wanted.stream().map(this::member).toList());
     underWay = proposal;
     return Optional.of(proposal);
+  }
+
+  /// A copy may replace this leader as soon as it is in sync. While nothing is committed, the high
+  /// watermark can be far behind the records that were acknowledged with `acks=1`.
+  private boolean isLaggingCopy(int brokerId, long leaderEnd, long now) {
+    return registration.copies().contains(brokerId) && isLagging(brokerId, leaderEnd, now);
   }
 
   private boolean isLagging(int brokerId, long leaderEnd, long now) {
@@ -292,7 +299,8 @@ final class InSyncReplicas {
               accepted.partitionEpoch(),
               registration.replicas(),
               accepted.isr(),
-              registration.uncleanEpoch()));
+              registration.uncleanEpoch(),
+              registration.copies().stream().filter(id -> !accepted.isr().contains(id)).toList()));
     }
   }
 

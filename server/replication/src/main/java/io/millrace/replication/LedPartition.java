@@ -70,6 +70,7 @@ public final class LedPartition implements HostedPartition {
   private volatile int minInsyncReplicas;
 
   private volatile int replicaCount;
+  private volatile int countedReplicas;
   private volatile int isrSize;
   private volatile boolean closed;
   private volatile boolean isDeposed;
@@ -117,6 +118,7 @@ public final class LedPartition implements HostedPartition {
     this.minInsyncReplicas = minInsyncReplicas;
     this.inSync = new InSyncReplicas(log.topicId(), log.partition(), registration, context);
     this.replicaCount = registration.replicas().size();
+    this.countedReplicas = registration.countedReplicas();
     this.isrSize = registration.isr().size();
     this.isMirrored = replica.isMirrored();
     this.epochStart =
@@ -170,6 +172,7 @@ public final class LedPartition implements HostedPartition {
       this.minInsyncReplicas = minInsyncReplicas;
       if (registration.leaderEpoch() == leaderEpoch) {
         this.replicaCount = registration.replicas().size();
+        this.countedReplicas = registration.countedReplicas();
         this.isrSize = registration.isr().size();
         inSync.update(registration);
       }
@@ -232,7 +235,7 @@ public final class LedPartition implements HostedPartition {
 
   /// `min.insync.replicas`, or the number of replicas if there are fewer.
   public int requiredReplicas() {
-    return Math.min(minInsyncReplicas, replicaCount);
+    return Math.min(minInsyncReplicas, countedReplicas);
   }
 
   /// Whether enough replicas are in sync for an append with `acks=all`.

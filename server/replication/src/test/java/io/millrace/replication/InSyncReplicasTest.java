@@ -78,6 +78,47 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
         });
   }
 
+  /// Broker 0 is the only replica in sync.
+  private PartitionRegistration moving(List<Integer> replicas, int copy) {
+    return new PartitionRegistration(
+        0,
+        EPOCH,
+        ++partitionEpoch,
+        replicas,
+        List.of(0),
+        PartitionRegistration.NEVER,
+        List.of(copy));
+  }
+
+  @Test
+  void aCopyDoesNotRaiseTheReplicasThatACommitNeeds() {
+    logs.run(
+        () -> {
+          LedPartition led = lead(Durability.REPLICATED, 2, 0);
+          led.update(moving(List.of(1, 0), 1), 2);
+          led.append(logs.batch(10, 10));
+
+          assertThat(led.hasEnoughReplicas()).isTrue();
+          assertThat(led.highWatermark()).isEqualTo(10);
+        });
+  }
+
+  @Test
+  void aCopyJoinsOnlyWithTheRecordsThatAreNotCommitted() {
+    logs.run(
+        () -> {
+          LedPartition led = lead(Durability.REPLICATED, 2, 0);
+          led.update(moving(List.of(1, 2, 0), 1), 2);
+          led.append(logs.batch(10, 10));
+          assertThat(led.highWatermark()).isZero();
+
+          fetch(led, 1, 4);
+          assertThat(proposals).isEmpty();
+          fetch(led, 1, 10);
+          assertThat(proposals).hasSize(1);
+        });
+  }
+
   private static void reportStart(LedPartition partition, int broker, long start) {
     var _ = report(partition, FetchReader.replica(broker, 100 + broker), 10, start);
   }

@@ -352,7 +352,10 @@ public final class LocalPartitions implements ImageListener {
             placement.partitionEpoch(),
             placement.replicas(),
             placement.isr(),
-            placement.uncleanEpoch());
+            placement.uncleanEpoch(),
+            placement.adding().stream()
+                .filter(id -> !placement.isr().contains(id) && !placement.elr().contains(id))
+                .toList());
     try {
       Optional<LogDirectory> home = home(name, topic, placement);
       boolean isBack =

@@ -157,7 +157,8 @@ public record AlterPartitionReassignments(
   /// the last leader has the most.
   private static boolean loses(PartitionChange change, List<Integer> replicas) {
     Partition partition = change.before();
-    return partition.isr().isEmpty() && partition.elr().isEmpty()
+    boolean isNoneComplete = partition.isr().isEmpty() && partition.elr().isEmpty();
+    return isNoneComplete
         ? !replicas.containsAll(partition.lastKnownElr())
         : !PartitionChange.keepsEnough(
             partition.isr(), partition.elr(), replicas, change.rules().minIsr());
