@@ -97,6 +97,10 @@ public final class FollowedPartition implements HostedPartition {
   @GuardedBy("lock")
   private @Nullable RemoteLog awaited;
 
+  /// The last offset whose producers could not be read from the store.
+  @GuardedBy("lock")
+  private long unreadableAt = -1;
+
   /// The position of this replica, as a fetch states it.
   ///
   /// @param fetchOffset the end of the records that are stored as the durability requires
@@ -451,6 +455,12 @@ public final class FollowedPartition implements HostedPartition {
     return remote == null ? null : remote.forFollower(leaderStart);
   }
 
+  /// The part that a log leaves to the store if it restarts now.
+  private @Nullable RemoteLog skipped(long leaderStart) {
+    RemoteLog remote = skippable(leaderStart);
+    return remote == null || remote.skipsLocalRecords() ? remote : remote.upTo(leaderStart);
+  }
+
   private boolean skipsLocalRecords(RemoteLog remote) {
     return log.logStartOffset() == log.logEndOffset()
         && log.logEndOffset() < remote.endOffset()
@@ -462,7 +472,7 @@ public final class FollowedPartition implements HostedPartition {
   @GuardedBy("lock")
   private Optional<Progress> resume(long leaderStart) throws IOException {
     RemoteLog remote =
-        awaited != null && awaited.endOffset() >= leaderStart ? awaited : skippable(leaderStart);
+        awaited != null && awaited.endOffset() >= leaderStart ? awaited : skipped(leaderStart);
     awaited = null;
     // This broker's metadata may be older than the leader's.
     if (remote == null || remote.endOffset() < leaderStart || !log.admitsCopies(false)) {
@@ -472,6 +482,14 @@ public final class FollowedPartition implements HostedPartition {
     try {
       read = remote.producers();
     } catch (IOException e) {
+      if (unreadableAt != remote.endOffset()) {
+        unreadableAt = remote.endOffset();
+        LOG.warn(
+            "The log of {} cannot start at offset {} until the store has its producers: {}",
+            name(),
+            unreadableAt,
+            e.getMessage());
+      }
       return Optional.empty();
     }
     if (!(read instanceof Read.Ready(Optional<ByteBuffer> producers))) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.StoreCluster;
+import io.millrace.client.internal.access.Machinery;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.scenarios.cluster.StoreContents;
 import io.millrace.tiering.backup.Manifest;
@@ -166,6 +168,30 @@ final class StoreRecoveryTest {
 
       assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 30));
       assertThat(site.read("compacted")).isEqualTo(StoreCluster.values(0, 30));
+    }
+  }
+
+  /// A problem with the store has the same effect as this setting.
+  @Test
+  void aNewReplicaCanBeMadeToCopyAllThatItsLeaderHasOnDisk() {
+    try (StoreCluster site =
+        new StoreCluster(3, "follower.fetch.last.tiered.offset.enable", "false")) {
+      site.create("cold", 1, 1, StoreCluster.TIERED);
+      site.write("cold", 0, 30);
+      site.awaitCold("cold");
+      site.set("cold", "local.retention.bytes", "-2");
+      site.write("cold", 30, 60);
+      site.await(() -> site.archive("cold").end() > 30);
+      int target = site.leader("cold").id() % 3 + 1;
+
+      site.run(
+          client ->
+              new ClusterOperations(Machinery.of(client))
+                  .move(new TopicPartition("cold", 0), List.of(target)));
+      site.await(() -> site.leader("cold").id() == target);
+
+      assertThat(site.log(site.leader("cold"), "cold").logStartOffset()).isEqualTo(30);
+      assertThat(site.read("cold")).isEqualTo(StoreCluster.values(0, 60));
     }
   }
 

@@ -69,6 +69,9 @@ public interface RemoteLog {
   /// what a restore has brought, if the leader has all the rest on disk.
   RemoteLog forFollower(long leaderStart);
 
+  /// The shortest beginning that has the records below `offset`, and the producers as of its end.
+  RemoteLog upTo(long offset);
+
   /// Whether an empty replica should begin at the end, although its leader has earlier records.
   boolean skipsLocalRecords();
 

@@ -179,9 +179,32 @@ public record RemoteLogs(
         return this;
       }
       // No producer goes on after a restore, so a follower needs no extent to begin there.
-      PartitionArchiveRecord atEnd =
-          PartitionArchiveRecord.builder().startOffset(restoredEnd).build();
-      return new View(source, new ArchivedLog(PartitionArchive.NONE.after(atEnd), log.downloads()));
+      return emptyAt(restoredEnd);
+    }
+
+    @Override
+    public RemoteLog upTo(long offset) {
+      PartitionArchive archive = log.archive();
+      if (offset <= archive.start()) {
+        return emptyAt(archive.start());
+      }
+      // A skipped extent has lost its producers.
+      return archive.extents().stream()
+          .filter(each -> each.endOffset() >= offset && !each.isSkipped())
+          .findFirst()
+          .map(last -> PartitionArchiveRecord.builder().keepBelow(last.endOffset()).build())
+          .map(cut -> of(archive.after(cut)))
+          .orElse(this);
+    }
+
+    private View emptyAt(long offset) {
+      return of(
+          PartitionArchive.NONE.after(
+              PartitionArchiveRecord.builder().startOffset(offset).build()));
+    }
+
+    private View of(PartitionArchive part) {
+      return new View(source, new ArchivedLog(part, log.downloads()));
     }
 
     @Override
