@@ -30,6 +30,9 @@ final class Addresses {
 
   private final Voter self;
 
+  /// This node at the address of its listener, which may differ from the configured one.
+  private final Voter listening;
+
   /// The configured voters.
   private final Map<RaftPeerId, Voter> configured = new HashMap<>();
 
@@ -38,13 +41,34 @@ final class Addresses {
 
   Addresses(QuorumSettings settings) {
     this.self = settings.self();
+    this.listening = settings.listening();
     settings.voters().forEach(voter -> configured.put(Peers.id(voter), voter));
   }
 
   /// Whether the voters' addresses differ from those stored in `kept`.
   boolean haveChanged(RaftConfiguration kept) {
     @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
-    return own != null && configured.containsKey(own.getId()) && !isAt(self, Peers.voter(own));
+    return own != null
+        && configured.containsKey(own.getId())
+        && !isAt(self(kept), Peers.voter(own));
+  }
+
+  /// This node with its current address. If it was removed and added at another one, its configured
+  /// voters may still have the old address, although they agree with the quorum on all others.
+  Voter self(RaftConfiguration kept) {
+    List<Voter> voters = Peers.voters(kept.getCurrentPeers());
+    boolean isStoredRight =
+        voters.size() > 1
+            && voters.stream().anyMatch(each -> each.nodeId() == self.nodeId())
+            && voters.stream()
+                .allMatch(
+                    each ->
+                        isAt(
+                            each,
+                            each.nodeId() == self.nodeId()
+                                ? listening
+                                : configured.getOrDefault(Peers.id(each), each)));
+    return isStoredRight ? listening : self;
   }
 
   /// Returns the voter with its current address.
@@ -60,7 +84,7 @@ final class Addresses {
   /// address. Called regularly.
   void explainSilence(RaftConfiguration kept, boolean hasLeader, Clock clock) {
     @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
-    if (hasLeader || own == null || isAt(self, Peers.voter(own))) {
+    if (hasLeader || own == null || isAt(self(kept), Peers.voter(own))) {
       nextWarning = Deadline.NEVER;
     } else if (nextWarning.isNever()) {
       nextWarning = clock.deadlineIn(PATIENCE);

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,9 +48,9 @@ final class Membership {
 
   private volatile Deadline nextConfirmation;
 
-  /// The role last set in the engine, which starts as a voter.
+  /// The role last set in the engine, which starts as a voter. Null if another class has set it.
   @GuardedBy("lock")
-  private boolean isVoter = true;
+  private @Nullable Boolean isVoter = true;
 
   private enum Response {
     /// The node is an observer or a voter.
@@ -88,7 +90,7 @@ final class Membership {
     lock.lock();
     try {
       boolean votes = isAmong(newest.getCurrentPeers());
-      if (votes != isVoter && engine.standForElection(votes)) {
+      if (!Objects.equals(votes, isVoter) && engine.standForElection(votes)) {
         isVoter = votes;
       }
       if (!votes && !isAmong(newest.getCurrentPeers(RaftPeerRole.LISTENER))) {
@@ -97,6 +99,17 @@ final class Membership {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// Like [#review], after the engine's role was set elsewhere.
+  void reviewAfresh() throws IOException {
+    lock.lock();
+    try {
+      isVoter = null;
+    } finally {
+      lock.unlock();
+    }
+    review();
   }
 
   /// Asks the leader periodically whether it still knows this node, unless the node is a voter that

@@ -102,6 +102,9 @@ final class QuorumRpc implements RaftServerRpc {
     /// Called when another voter reports that this node is no longer a voter.
     void onForgotten();
 
+    /// Called before the engine gets a request for its vote.
+    void beforeVote(RaftPeerId candidate) throws IOException;
+
     /// Returns when the vote is durable.
     void keepVote() throws IOException;
 
@@ -429,6 +432,7 @@ final class QuorumRpc implements RaftServerRpc {
                   .witnesses()
                   .checkElection(
                       Peers.nodeId(candidate), TermIndex.valueOf(request.getCandidateLastEntry()));
+              wiring.beforeVote(candidate);
               RequestVoteReplyProto reply = server.requestVote(request);
               if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
                 wiring.electionTimeout().noteElection(request.getCandidateTerm());

@@ -21,6 +21,8 @@ import java.util.UUID;
 /// @param electionTimeoutMax the time without contact with the leader after which an election
 ///   begins at the latest
 /// @param entriesBetweenSnapshots the number of log entries after which a snapshot is taken
+/// @param listening this node at the address that its listener advertises. `self` has the one from
+///   the configured voters, if there are any
 public record QuorumSettings(
     Voter self,
     String clusterId,
@@ -28,7 +30,8 @@ public record QuorumSettings(
     List<Voter> voters,
     Duration electionTimeoutMin,
     Duration electionTimeoutMax,
-    int entriesBetweenSnapshots) {
+    int entriesBetweenSnapshots,
+    Voter listening) {
   /// The name of the quorum's directory in a log directory.
   public static final String DIRECTORY = "__cluster_metadata-quorum";
 
@@ -47,6 +50,26 @@ public record QuorumSettings(
       throw new IllegalArgumentException(
           entriesBetweenSnapshots + " entries between snapshots: at least 1");
     }
+  }
+
+  /// The settings of a node whose listener advertises the address of `self`.
+  public QuorumSettings(
+      Voter self,
+      String clusterId,
+      Path directory,
+      List<Voter> voters,
+      Duration electionTimeoutMin,
+      Duration electionTimeoutMax,
+      int entriesBetweenSnapshots) {
+    this(
+        self,
+        clusterId,
+        directory,
+        voters,
+        electionTimeoutMin,
+        electionTimeoutMax,
+        entriesBetweenSnapshots,
+        self);
   }
 
   /// The engine's name for this quorum.

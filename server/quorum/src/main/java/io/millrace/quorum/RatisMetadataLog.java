@@ -245,6 +245,13 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     @Override
+    public void beforeVote(RaftPeerId candidate) throws IOException {
+      if (running().startVotingFor(candidate)) {
+        membership.reviewAfresh();
+      }
+    }
+
+    @Override
     public void keepVote() throws IOException {
       keep(false);
     }

@@ -142,7 +142,7 @@ final class RatisQuorum implements Quorum {
   /// The voter with its current address. The log may still have the address from when it became a
   /// voter.
   private Voter withCurrentAddress(RaftConfiguration kept, Voter voter) {
-    return Peers.id(voter).equals(engine.id()) ? settings.self() : addresses.now(kept, voter);
+    return Peers.id(voter).equals(engine.id()) ? addresses.self(kept) : addresses.now(kept, voter);
   }
 
   /// Stores the new addresses of moved voters in the quorum, if this node leads and all of them
@@ -281,7 +281,14 @@ final class RatisQuorum implements Quorum {
     checkIsNew(voter);
     // The engine assumes that a former observer still has its log, but its directory may have been
     // wiped. Only for a new node does it wait until the node has caught up.
-    changes.make(now -> now.withObservers(without(now.observers(), id)), deadline);
+    // An observer with the same address is dead, and calls to it would disturb the new voter's.
+    changes.make(
+        now ->
+            now.withObservers(
+                without(now.observers(), id).stream()
+                    .filter(each -> !Addresses.isAt(each, voter))
+                    .toList()),
+        deadline);
     changes.make(
         now -> {
           List<Voter> grown = new ArrayList<>(without(now.voters(), id));

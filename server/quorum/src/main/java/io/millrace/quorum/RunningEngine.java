@@ -3,6 +3,8 @@ package io.millrace.quorum;
 import io.millrace.host.Clock;
 import io.millrace.metadata.CommandFailedException;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +21,7 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,6 +111,46 @@ final class RunningEngine {
     } catch (IOException e) {
       return false; // closed
     }
+  }
+
+  /// Lets this node vote although it is not a voter in both configurations of a change. After a
+  /// restart the engine of such a node waits for a leader, whose election may need its vote. Raft
+  /// lets a node vote whatever its own membership is, but Ratis has no method for that.
+  ///
+  /// Returns whether the engine was waiting. An empty directory has no configuration, and so knows
+  /// no candidate.
+  boolean startVotingFor(RaftPeerId candidate) throws IOException {
+    RaftServer.Division division = division();
+    if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING
+        || division.getRaftConf().getPeer(candidate) == null) {
+      return false;
+    }
+    try {
+      LifeCycle lifeCycle = (LifeCycle) field(division, "lifeCycle");
+      Object role = field(division, "role");
+      Method start =
+          role.getClass()
+              .getDeclaredMethod("startFollowerState", division.getClass(), Object.class);
+      start.setAccessible(true);
+      // The engine does the same under this monitor, and takes it to become a candidate.
+      synchronized (division) {
+        if (lifeCycle.compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
+          start.invoke(role, division, "a request for a vote");
+          standForElection(
+              division.getRaftConf().getCurrentPeers().stream()
+                  .anyMatch(peer -> peer.getId().equals(id())));
+        }
+      }
+      return true;
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Ratis starts a follower in another way", e);
+    }
+  }
+
+  private static Object field(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
   }
 
   /// Sets whether this node may be a candidate in elections.

@@ -13,6 +13,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,7 @@ final class CuttableNetwork {
   private final AtomicInteger unansweredCount = new AtomicInteger();
   private final AtomicInteger snapshotCount = new AtomicInteger();
   private volatile boolean losesEntries;
+  private volatile @Nullable Predicate<LogEntryProto> isLost;
   private volatile long bytesPerSecond = Long.MAX_VALUE;
   private volatile Duration voteDelay = Duration.ZERO;
   private volatile String domain = "";
@@ -102,6 +106,20 @@ final class CuttableNetwork {
     losesEntries = true;
   }
 
+  /// Drops the requests that have such an entry.
+  void loseEntriesIf(Predicate<LogEntryProto> condition) {
+    isLost = condition;
+  }
+
+  private boolean hasLostEntry(ByteBuffer message) throws IOException {
+    Predicate<LogEntryProto> condition = isLost;
+    return condition != null
+        && AppendEntriesRequestProto.parseFrom(RpcMessage.content(copy(message)))
+            .getEntriesList()
+            .stream()
+            .anyMatch(condition);
+  }
+
   /// Requests get no response if they would take longer than their timeout at this rate.
   void limitTo(long rate) {
     bytesPerSecond = rate;
@@ -114,6 +132,7 @@ final class CuttableNetwork {
 
   void heal() {
     losesEntries = false;
+    isLost = null;
     cut.clear();
     silent.clear();
   }
@@ -139,7 +158,8 @@ final class CuttableNetwork {
           && !RequestVoteRequestProto.parseFrom(RpcMessage.content(copy(message))).getPreVote()) {
         clock.sleep(voteDelay);
       }
-      if (losesEntries && RpcMessage.kind(message) == RpcMessage.APPEND_ENTRIES) {
+      if (RpcMessage.kind(message) == RpcMessage.APPEND_ENTRIES
+          && (losesEntries || hasLostEntry(message))) {
         throw new IOException("lost");
       }
       boolean isTooLarge =

@@ -97,6 +97,38 @@ final class FormerVoterTest {
     }
   }
 
+  @Test
+  void itIsAddedAtANewAddressAndRestartsWithTheOldVoters() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      Quorum first = startWithObserver(quorum);
+      QuorumSettings old = quorum.settings(2, TestQuorum.voters(1, 2));
+      quorum.stop(2);
+      quorum.network.move(2, ".example");
+      Voter moved = quorum.network.whereItIs(SECOND);
+      quorum.start(2, List.of());
+      change(quorum, leader -> leader.addVoter(moved, Deadline.NEVER));
+      quorum.awaitEverywhere(quorum.commit("moved"));
+      quorum.stop(2);
+
+      TestQuorum.Node second =
+          quorum.open(
+              new QuorumSettings(
+                  old.self(),
+                  old.clusterId(),
+                  old.directory(),
+                  old.voters(),
+                  old.electionTimeoutMin(),
+                  old.electionTimeoutMax(),
+                  old.entriesBetweenSnapshots(),
+                  moved));
+      second.log().follow(second.recorder());
+
+      assertThat(second.log().quorum().describe().voters())
+          .isEqualTo(first.describe().voters())
+          .contains(moved);
+    }
+  }
+
   private static Voter secondAt(String host) {
     return new Voter(2, SECOND.directoryId(), SECOND.listener(), host, SECOND.port());
   }

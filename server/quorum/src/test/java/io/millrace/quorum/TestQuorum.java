@@ -96,7 +96,11 @@ final class TestQuorum implements AutoCloseable {
 
   /// Opens the log of a node, formatting it if it is new. The node responds, but does not follow.
   Node open(int id, List<Voter> voters) throws IOException {
-    QuorumSettings settings = settings(id, voters);
+    return open(settings(id, voters));
+  }
+
+  Node open(QuorumSettings settings) throws IOException {
+    int id = settings.self().nodeId();
     if (!RatisMetadataLog.isFormatted(host, settings)) {
       host.disk().createDirectories(directory.resolve("node" + id));
       RatisMetadataLog.format(host, settings);

@@ -146,14 +146,18 @@ public final class QuorumLogs implements MetadataLogFactory {
       LogDirectory directory,
       List<Quorum.Voter> voters,
       Duration electionTimeout) {
+    Quorum.Voter self = config.quorum().self().orElseThrow();
+    Net.Endpoint listener = config.network().controller().orElseThrow().advertised();
     return new QuorumSettings(
-        config.quorum().self().orElseThrow(),
+        self,
         directory.clusterId(),
         directory.path().resolve(QuorumSettings.DIRECTORY),
         voters,
         electionTimeout.dividedBy(2),
         electionTimeout,
-        QuorumSettings.DEFAULT_ENTRIES_BETWEEN_SNAPSHOTS);
+        QuorumSettings.DEFAULT_ENTRIES_BETWEEN_SNAPSHOTS,
+        new Quorum.Voter(
+            self.nodeId(), self.directoryId(), self.listener(), listener.host(), listener.port()));
   }
 
   /// The configured election timeout, clamped to a range that voters can meet.
