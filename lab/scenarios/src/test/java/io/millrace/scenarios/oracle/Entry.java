@@ -37,6 +37,9 @@ public final class Entry {
   int partition;
   long offset = -1;
 
+  /// The offset at which a mirror, a table or a queue has shown it.
+  long seenOffset = -1;
+
   /// Its share of its batch and of a marker.
   int bytes = MAX_BYTES;
 
@@ -84,6 +87,11 @@ public final class Entry {
     this.timestampMs = timestampMs;
     this.sentNanos = sentNanos;
     this.together = together;
+  }
+
+  /// Its offset, also if only a copy has shown it; -1 if nothing has.
+  long knownOffset() {
+    return offset < 0 ? seenOffset : offset;
   }
 
   @Nullable String value() {

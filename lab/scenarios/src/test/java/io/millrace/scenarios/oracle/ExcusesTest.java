@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ final class ExcusesTest {
   private static final String LOST = "is lost, and nothing has reported that";
   private static final String BACK = "has gone back";
   private static final String WAITS = "the queue owes";
+  private static final Span STATE_RECORD = new Span(0, 10, 11);
 
   /// @param audit the audit that counts the excuse
   /// @param anomaly what that audit says of the bug
@@ -117,6 +120,15 @@ final class ExcusesTest {
                             queue.onFinishing(history.at(2));
                             queue.onFinishing(history.at(hasBug ? 0 : 1));
                             requireNone(queue.settleJobs(history.without(0), Map.of()));
+                          }),
+                      new Case(
+                          "durability",
+                          LOST,
+                          (history, hasBug) -> {
+                            DurabilityAudit audit = new DurabilityAudit(history.ledger);
+                            IntStream.range(0, 3).forEach(each -> audit.onAcknowledged(each, each));
+                            history.reportLost(DurabilityAudit.TOPIC, 0);
+                            audit.check(hasBug ? List.of(2) : List.of(1, 2));
                           })))
               .toList();
       case LOST_MARKER ->
@@ -251,30 +263,23 @@ final class ExcusesTest {
               new Case(
                   "queue", WAITS, (history, hasBug) -> skipJobs(history, 4, 3, hasBug ? 1 : 2)));
       case LOST_ACCEPTANCE ->
-          List.of(
-              new Case(
-                  "queue",
-                  "was delivered again",
-                  (history, hasBug) -> {
-                    QueueAudit queue = new QueueAudit(history.ledger);
-                    var job = history.recordsWithout().getFirst();
-                    history.topic.bornNanos = 0;
-                    queue.onAccepted(job, Span.open(0, 5));
-                    history.reportLost(QueueAudit.STATE, hasBug ? 4 : 5);
-                    queue.onDelivered(job);
-                    var _ = queue.settleJobs(history.without(), Map.of());
-                  }));
+          lostState(
+              "was delivered again",
+              (history, queue) -> {
+                var job = history.recordsWithout().getFirst();
+                history.topic.bornNanos = 0;
+                queue.onAccepted(job, STATE_RECORD);
+                queue.onDelivered(job);
+                var _ = queue.settleJobs(history.without(), Map.of());
+              });
       case LOST_REJECTION ->
-          List.of(
-              new Case(
-                  "queue",
-                  WAITS,
-                  (history, hasBug) -> {
-                    QueueAudit queue = queueThatRejects(history, 1);
-                    history.reportLost(QueueAudit.STATE, hasBug ? 9 : 10);
-                    queue.onFinishing(history.at(0));
-                    requireNone(queue.settleLetters(history.without(), List.of(), Map.of()));
-                  }));
+          lostState(
+              WAITS,
+              (history, queue) -> {
+                queue.onRejected(history.at(0), STATE_RECORD, Span.open(0, 0));
+                queue.onFinishing(history.at(0));
+                requireNone(queue.settleLetters(history.without(), List.of(), Map.of()));
+              });
       case LOST_DEAD_LETTER ->
           List.of(
               new Case(
@@ -423,11 +428,31 @@ final class ExcusesTest {
     requireNone(queue.settleJobs(history.without(0, 1, 2, 3, 4), Map.of(0, counted)));
   }
 
-  /// The rejections are stored from offset 10 on.
+  /// The state topic is pruned at the offsets 5 and 20, before and after [#STATE_RECORD]. The lost
+  /// offset is that record or its copy. With the bug it is a neighbour, or the earlier copy.
+  private static List<Case> lostState(String anomaly, BiConsumer<SmallHistory, QueueAudit> check) {
+    record Lost(long right, long withBug) {}
+    return Stream.of(
+            new Lost(10, 9), new Lost(10, 11), new Lost(20, 19), new Lost(21, 22), new Lost(20, 5))
+        .map(
+            lost ->
+                new Case(
+                    "queue",
+                    anomaly,
+                    (history, hasBug) -> {
+                      QueueAudit queue = new QueueAudit(history.ledger);
+                      queue.onPruned(new Span(0, 5, 7));
+                      queue.onPruned(new Span(0, 20, 22));
+                      history.reportLost(QueueAudit.STATE, hasBug ? lost.withBug : lost.right);
+                      check.accept(history, queue);
+                    }))
+        .toList();
+  }
+
   private static QueueAudit queueThatRejects(SmallHistory history, int jobs) {
     QueueAudit queue = new QueueAudit(history.ledger);
     LongStream.range(0, jobs)
-        .forEach(each -> queue.onRejected(history.at(each), Span.open(0, 10), Span.open(0, 0)));
+        .forEach(each -> queue.onRejected(history.at(each), STATE_RECORD, Span.open(0, 0)));
     return queue;
   }
 
@@ -478,6 +503,81 @@ final class ExcusesTest {
   }
 
   @Test
+  void aCopyShowsWhereARecordWithoutAResponseIs() {
+    SmallHistory history = newHistory();
+    history.transact(500, true);
+    var copy = history.recordsWithout();
+    TopicAudit source = history.without(500);
+    history.at(500).offset = -1;
+    history.reportLost("keyed0", 3);
+    history.topic.partition(0).trimmedTo = 4;
+
+    assertThatThrownBy(() -> new MirrorAudit().check(source, copy))
+        .hasMessageContaining("was aborted");
+    history.at(500).isAborted = false;
+    assertThatThrownBy(() -> new MirrorAudit().check(source, copy))
+        .hasMessageContaining("not committed");
+  }
+
+  @Test
+  void aTrimDoesNotExcuseTheRecordsAfterARewind() {
+    SmallHistory history = newHistory();
+    history.topic.partition(0).trimmedTo = 400;
+    history.ledger.release(history.restoreBefore(2, 2));
+    history.pass(1);
+    history.write("d");
+
+    history.without(0, 1, 2).settle();
+    assertThatThrownBy(history.without(0, 1, 2, 3)::settle).hasMessageContaining(LOST);
+  }
+
+  @Test
+  void aLossInASecondClusterExcusesNothingInTheFirst() {
+    SmallHistory history = newHistory();
+    List<Loss> losses = Loss.inStore("keyed0-0, offsets 0 to 0: damaged", history.ledger.nanos());
+
+    history.without(0).checkRestored(Entry.NEVER, RestoreNotes.NONE, losses);
+    assertThatThrownBy(history.without(0)::settle).hasMessageContaining(LOST);
+  }
+
+  @Test
+  void aLostCommitDoesNotExcuseTheLossOfALaterOne() {
+    SmallHistory history = newHistory();
+    GroupAudit groups = groupThatSkips(history, -1);
+    for (long offset : List.of(10L, 11L)) {
+      groups.onAcknowledged(
+          groups.onCommit(position(history), 2, Span.open(history.ledger.nanos(), offset)),
+          offset + 1);
+      history.pass(1);
+    }
+    history.reportLost(GroupAudit.TOPIC, 10);
+
+    assertThatThrownBy(() -> check(groups, history, 1)).hasMessageContaining(BACK);
+  }
+
+  @Test
+  void aLaterLossDoesNotExcuseASchemaWithoutAResponse() {
+    SmallHistory history = newHistory();
+    SchemaAudit schemas = new SchemaAudit(history.ledger);
+    schemas.onRequest("s0", Span.open(0, 0));
+    schemas.onIdle(1);
+    history.reportLost(SchemaAudit.TOPIC, 1);
+
+    assertThatThrownBy(() -> schemas.checkRestart(List.of("s0"), List.of()))
+        .hasMessageContaining("a restart has removed");
+  }
+
+  @Test
+  void aJobThatWasAcceptedAfterTheTimeOfARestoreComesAgain() {
+    SmallHistory history = newHistory();
+    QueueAudit queue = new QueueAudit(history.ledger);
+    LongStream.range(0, 3).forEach(each -> queue.onFinishing(history.at(each)));
+    queue.onRewind(history.restoreBefore(2, 2));
+
+    assertThat(queue.settleJobs(history.without(), Map.of())).hasSize(3);
+  }
+
+  @Test
   void aMirrorHaltsOnlyWithACause() {
     SmallHistory history = newHistory();
     Runnable check =
@@ -485,9 +585,10 @@ final class ExcusesTest {
             new MirrorAudit()
                 .checkHalted(
                     history.without(),
-                    "the source no longer has offsets 1 to 2",
+                    "the source no longer has offsets 1 to 2 of keyed0-0, or has other records",
                     history.recordsWithout());
 
+    history.reportLost("keyed0", 0);
     assertThatThrownBy(check::run).hasMessageContaining("without a cause");
     history.reportLost("keyed0", 1);
     check.run();

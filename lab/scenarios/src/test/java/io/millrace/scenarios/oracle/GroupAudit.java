@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -82,11 +83,16 @@ public final class GroupAudit {
         .filter(each -> ledger.topic(each.topicId).bornNanos >= recent.nanos())
         .forEach(each -> commits.add(new Commit(each, -1, recent)));
     commits.stream()
-        .filter(each -> each.span.nanos() >= recent.nanos())
+        // The offsets of a span from before a restore are those of another log.
+        .filter(
+            each ->
+                each.span.nanos() >= recent.nanos()
+                    || (each.span.isOpen() && !ledger.mayBeLost(TOPIC, each.span)))
         .forEach(each -> each.span = each.span.until(next.from()));
     checkRecentCommits(offsets);
     before.forEach(
-        (position, offset) -> checkKept(position, offset, offsets.getOrDefault(position, -1L)));
+        (position, offset) ->
+            checkKept(position, offset, offsets.getOrDefault(position, -1L), _ -> true));
     audited.put(ledger.nanos(), offsets);
     notes = RestoreNotes.NONE;
     recent = next;
@@ -99,7 +105,7 @@ public final class GroupAudit {
             each ->
                 Checks.require(
                     Objects.equals(before.get(each), after.get(each))
-                        || mayHaveLostLastCommit(each),
+                        || mayHaveLostLastCommit(each, _ -> true),
                     () ->
                         "a restart has changed %s from %s to %s"
                             .formatted(each, before.get(each), after.get(each))));
@@ -148,7 +154,11 @@ public final class GroupAudit {
           TopicLedger topic = ledger.topic(position.topicId);
           if (topic.bornNanos < recent.nanos()
               || (!topic.mayBeUndeleted && namesakes(topic).findAny().isEmpty())) {
-            checkKept(position, floor, offsets.getOrDefault(position, -1L));
+            checkKept(
+                position,
+                floor,
+                offsets.getOrDefault(position, -1L),
+                each -> each.acknowledgedNanos >= commit.span.nanos());
           }
         });
   }
@@ -185,7 +195,8 @@ public final class GroupAudit {
         .filter(each -> each != topic);
   }
 
-  private void checkKept(Position position, long before, long now) {
+  /// @param matters the commits whose loss could have set the group back
+  private void checkKept(Position position, long before, long now, Predicate<Commit> matters) {
     TopicLedger topic = ledger.topic(position.topicId);
     if (topic.deletedNanos != Entry.NEVER) {
       return;
@@ -196,23 +207,25 @@ public final class GroupAudit {
           .require(
               NAME,
               entry.id,
-              topic.knownExcuse(entry).or(() -> setback(position)),
+              topic.knownExcuse(entry).or(() -> setback(position, matters)),
               () ->
                   "%s has gone back from offset %d to %d of %s-%d"
                       .formatted(position.group, before, now, topic, position.partition));
     }
   }
 
-  private Optional<Excuse> setback(Position position) {
+  private Optional<Excuse> setback(Position position, Predicate<Commit> matters) {
     if (notes.isReset(position.group, ledger.topic(position.topicId))) {
       return Optional.of(Excuse.RESET_BY_RESTORE);
     }
-    return mayHaveLostLastCommit(position) ? Optional.of(Excuse.LOST_COMMIT) : Optional.empty();
+    return mayHaveLostLastCommit(position, matters)
+        ? Optional.of(Excuse.LOST_COMMIT)
+        : Optional.empty();
   }
 
   /// Also counts a commit that was the last one at the last audit: the group may have started again
   /// before it since.
-  private boolean mayHaveLostLastCommit(Position position) {
+  private boolean mayHaveLostLastCommit(Position position, Predicate<Commit> matters) {
     long auditNanos = audited.isEmpty() ? 0 : audited.lastKey();
     List<Commit> own = commits.stream().filter(each -> each.position.equals(position)).toList();
     long from =
@@ -222,6 +235,7 @@ public final class GroupAudit {
             .max()
             .orElse(0);
     return own.stream()
+        .filter(matters)
         .anyMatch(each -> each.span.nanos() >= from && ledger.mayBeLost(TOPIC, each.span));
   }
 

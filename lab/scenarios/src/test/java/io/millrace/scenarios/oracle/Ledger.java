@@ -154,6 +154,7 @@ public final class Ledger {
                   batch.recordCount());
           if (entry.topic != topic) {
             entry.topic = topic;
+            entry.seenOffset = -1;
             entry.partition = data.index();
             topic.entries.add(entry);
           }
@@ -265,6 +266,7 @@ public final class Ledger {
 
   void release(Rewind rewind) {
     for (TopicLedger topic : topics.values()) {
+      topic.partitions().forEach(each -> each.closeCuts(nanos()));
       topic.entries.stream()
           .filter(each -> each.topic == topic)
           .forEach(

@@ -19,11 +19,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Judges a mirror's copy of a topic. It has every record of the source at the same offset, and no
 /// aborted one.
 public final class MirrorAudit {
   private static final String NAME = "mirror";
+  private static final Pattern DIVERGED =
+      Pattern.compile("the source no longer has offsets (\\d+) to (\\d+) of \\S+-(\\d+),");
 
   /// The copy follows a change of settings some seconds late, so it may lack more than its source.
   private final Map<Entry, Excuse> removed = new HashMap<>();
@@ -78,12 +82,16 @@ public final class MirrorAudit {
 
   private static boolean hasCause(TopicLedger topic, String reason) {
     boolean hasTransactions = topic.entries.stream().anyMatch(each -> each.isTransactional);
+    Matcher diverged = DIVERGED.matcher(reason);
     if (reason.startsWith("the source has deleted it") || reason.startsWith("it was recreated")) {
       return topic.mayBeDeleted;
     } else if (reason.startsWith("the source has deleted offsets")) {
       return hasTransactions;
-    } else if (reason.startsWith("the source no longer has offsets")) {
-      return topic.hasReportedLoss();
+    } else if (diverged.lookingAt()) {
+      return topic.hasReportedLoss(
+          Integer.parseInt(diverged.group(3)),
+          Long.parseLong(diverged.group(1)),
+          Long.parseLong(diverged.group(2)));
     } else if (HaltException.isMissedMarker(reason)) {
       return hasTransactions && (topic.mayHaveCompacted() || topic.hasReportedLoss());
     }
@@ -100,6 +108,7 @@ public final class MirrorAudit {
       Checks.require(
           entry.key.equals(record.key()) && Objects.equals(entry.value(), record.value()),
           () -> "the mirror's %s is not what was sent as %s".formatted(record, entry));
+      source.topic.noteSeen(entry, record.offset());
       if (entry.isAborted) {
         excuses.require(
             NAME,

@@ -30,8 +30,8 @@ public final class QueueAudit {
   private final Ledger ledger;
   private final List<Loss> warnings = new ArrayList<>();
 
-  /// The jobs that a member has tried to accept or reject, or that are excused.
-  private final Set<Entry> finished = new HashSet<>();
+  /// When a member first tried to accept or reject each job, or when it was excused.
+  private final Map<Entry, Long> finished = new HashMap<>();
 
   /// The jobs that the group's count of skipped offsets has to include.
   private final Set<Entry> skipped = new HashSet<>();
@@ -45,6 +45,9 @@ public final class QueueAudit {
 
   /// The jobs that were delivered after their acceptance.
   private final Map<Entry, Span> repeated = new LinkedHashMap<>();
+
+  /// The copies of the whole state, before each of which the state topic was deleted.
+  private final List<Span> copies = new ArrayList<>();
 
   /// A producer's retry after a loss is another job.
   private record Job(int id, long offset) {}
@@ -107,6 +110,7 @@ public final class QueueAudit {
   public void onDelivered(StoredRecord<String, String> record) {
     checkContent(record);
     Entry job = ledger.entry(Entry.idOf(record));
+    Objects.requireNonNull(job.topic).noteSeen(job, record.offset());
     delivered.add(job);
     Span state = accepted.remove(new Job(job.id, record.offset()));
     // Like a restore, an undelete brings back only the start offsets.
@@ -120,8 +124,20 @@ public final class QueueAudit {
     accepted.put(new Job(Entry.idOf(record), record.offset()), state);
   }
 
+  /// Notes that the state topic begins with `copy` now, which repeats the deleted records.
+  public void onPruned(Span copy) {
+    copies.add(copy);
+  }
+
+  /// Whether a record of the state topic is reported as lost, or a copy that has replaced it.
+  private boolean mayBeLost(Span state) {
+    return ledger.mayBeLost(STATE, state)
+        || copies.stream()
+            .anyMatch(copy -> copy.from() > state.from() && ledger.mayBeLost(STATE, copy));
+  }
+
   /// Runs at an audit, because a loss may be reported after the delivery that it explains.
-  private void checkDeliveries() {
+  public void checkDeliveries() {
     for (Entry job : delivered) {
       if (job.isAborted && job.topic != null) {
         ledger
@@ -140,9 +156,7 @@ public final class QueueAudit {
                 .require(
                     NAME,
                     job.id,
-                    ledger.mayBeLost(STATE, state)
-                        ? Optional.of(Excuse.LOST_ACCEPTANCE)
-                        : Optional.empty(),
+                    mayBeLost(state) ? Optional.of(Excuse.LOST_ACCEPTANCE) : Optional.empty(),
                     () -> job + " was accepted, but was delivered again"));
     delivered.clear();
     repeated.clear();
@@ -150,23 +164,24 @@ public final class QueueAudit {
 
   /// Notes that a member is about to accept or reject a job.
   public void onFinishing(Entry job) {
-    finished.add(job);
+    finished.putIfAbsent(job, ledger.nanos());
     Optional.ofNullable(rejections.get(job)).ifPresent(each -> each.isDeliveredAgain = true);
   }
 
   /// Notes that the cluster has acknowledged a rejection.
   ///
-  /// @param state where the rejection is stored, and the snapshots that repeat it
+  /// @param state where the rejection is stored
   /// @param letter where its dead letter will be
   public void onRejected(Entry job, Span state, Span letter) {
     rejections.put(job, new Rejection(state, letter));
   }
 
   /// A restore has only the start offsets of a share group, and rejected records come again.
-  public void onRewind() {
+  public void onRewind(Rewind rewind) {
+    checkDeliveries();
+    finished.values().removeIf(nanos -> nanos > rewind.latestNanos());
     accepted.clear();
-    delivered.clear();
-    repeated.clear();
+    copies.clear();
     rejections.clear();
     skipped.clear();
     startedIn = Uuid.ZERO;
@@ -183,7 +198,7 @@ public final class QueueAudit {
                 each ->
                     each.topic == jobs.topic
                         && each.dueNanos != Entry.NEVER
-                        && !finished.contains(each))
+                        && !finished.containsKey(each))
             .toList();
     for (Entry job : waiting) {
       Optional<Excuse> loss = jobs.topic.loss(job);
@@ -200,16 +215,16 @@ public final class QueueAudit {
     }
     // The named jobs have taken their share of the counts first.
     for (Entry job : waiting) {
-      if (!finished.contains(job) && jobs.removal(job).isPresent() && claimCount(job, counts)) {
+      if (!finished.containsKey(job) && jobs.removal(job).isPresent() && claimCount(job, counts)) {
         excuse(job, Excuse.COUNTED_BY_QUEUE);
       }
     }
-    return waiting.stream().filter(each -> !finished.contains(each)).toList();
+    return waiting.stream().filter(each -> !finished.containsKey(each)).toList();
   }
 
   private void excuse(Entry job, Excuse excuse) {
     ledger.excuses().count(NAME, job.id, excuse);
-    finished.add(job);
+    finished.putIfAbsent(job, ledger.nanos());
     rejections.remove(job);
   }
 
@@ -260,7 +275,7 @@ public final class QueueAudit {
         excuse(job, Excuse.NAMED_BY_QUEUE);
       } else if (jobs.excuse(job).isPresent() && letter.isPresent() && claimCount(job, counts)) {
         excuse(job, Excuse.COUNTED_BY_QUEUE);
-      } else if (rejection.isDeliveredAgain && ledger.mayBeLost(STATE, rejection.state)) {
+      } else if (rejection.isDeliveredAgain && mayBeLost(rejection.state)) {
         excuse(job, Excuse.LOST_REJECTION);
       } else if (ledger.lostOffsets(LETTERS, rejection.letter).anyMatch(taken::add)) {
         ledger.excuses().count(NAME, job.id, Excuse.LOST_DEAD_LETTER);

@@ -56,6 +56,13 @@ public final class SchemaAudit {
     }
   }
 
+  /// Notes that no registration is in progress, so that none is at `logEnd` or later.
+  public void onIdle(long logEnd) {
+    byName.values().stream()
+        .filter(each -> each.span.isOpen())
+        .forEach(each -> each.span = each.span.until(logEnd));
+  }
+
   /// The IDs that the registry has to know.
   public List<Integer> dueIds() {
     return byId.entrySet().stream()

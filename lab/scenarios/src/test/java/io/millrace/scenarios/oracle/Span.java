@@ -12,6 +12,10 @@ public record Span(long nanos, long from, long to) {
     return new Span(nanos, from, Long.MAX_VALUE);
   }
 
+  boolean isOpen() {
+    return to == Long.MAX_VALUE;
+  }
+
   public Span until(long end) {
     return new Span(nanos, from, Math.min(to, end));
   }

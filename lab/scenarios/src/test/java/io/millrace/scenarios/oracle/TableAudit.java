@@ -41,6 +41,7 @@ public final class TableAudit {
       Checks.require(
           entry.key.equals(row.key) && Objects.equals(entry.value(), row.value),
           () -> "%s is not what was sent as %s".formatted(row, entry));
+      topic.noteSeen(entry, row.offset);
       Row first = rows.put(entry, row);
       if (first != null) {
         ledger

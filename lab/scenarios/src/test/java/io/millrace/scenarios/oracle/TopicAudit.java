@@ -95,10 +95,17 @@ public final class TopicAudit {
     }
   }
 
+  /// Checks a second cluster, which has restored the topic. Its losses excuse nothing elsewhere.
+  public void checkRestored(long horizonNanos, RestoreNotes notes, List<Loss> losses) {
+    List<Loss> own =
+        losses.stream().filter(each -> topic.names.contains(each.partition().topic())).toList();
+    own.forEach(topic::report);
+    check(horizonNanos, notes);
+    own.forEach(topic::withdraw);
+  }
+
   /// Checks what the cluster had promised before a time.
-  ///
-  /// @param notes of the restore, if the topic is in a second cluster
-  public void check(long horizonNanos, RestoreNotes notes) {
+  private void check(long horizonNanos, RestoreNotes notes) {
     for (Entry entry : topic.entries) {
       if (present.contains(entry)) {
         checkPresent(entry, horizonNanos);
@@ -186,7 +193,9 @@ public final class TopicAudit {
   /// The documented rule that may have removed a record.
   Optional<Excuse> removal(Entry entry) {
     return ownRemoval(entry, 0)
-        .or(() -> replacement(entry, each -> ownRemoval(each, entry.offset + 1).isPresent()));
+        .or(
+            () ->
+                replacement(entry, each -> ownRemoval(each, entry.knownOffset() + 1).isPresent()));
   }
 
   /// @param minOffset the lowest offset that the record may have, if its offset is unknown
@@ -206,7 +215,7 @@ public final class TopicAudit {
 
   private boolean hasPresentSuccessor(Entry entry) {
     Entry last = newest.get(slot(entry));
-    return last != null && last.offset > entry.offset;
+    return last != null && last.offset > entry.knownOffset();
   }
 
   /// Whether a record may be gone while earlier ones of its partition are there.

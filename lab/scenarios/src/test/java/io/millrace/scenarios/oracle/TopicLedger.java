@@ -58,6 +58,9 @@ public final class TopicLedger {
   /// A deletion of records that the cluster has acknowledged.
   public record Trim(long offset, long nanos) {}
 
+  /// The records below an offset may be deleted, if they were sent by a time.
+  private record Cut(Excuse excuse, long offset, long nanos) {}
+
   public static final class PartitionLedger {
     /// The record that has each offset.
     public final Map<Long, Entry> holders = new HashMap<>();
@@ -72,10 +75,26 @@ public final class TopicLedger {
     /// Where the store ended when tiering was turned off.
     private long untieredTo;
 
+    /// Those two offsets from before each rewind, after which other records may get the offsets.
+    private final List<Cut> earlierCuts = new ArrayList<>();
+
     boolean wasTieredBySetting;
 
     /// Whether it has been read from the store, by its setting or after a restore.
     private boolean wasTiered;
+
+    private Stream<Cut> cutsUntil(long nanos) {
+      return Stream.of(
+          new Cut(Excuse.TRIM, trimmedTo, nanos),
+          new Cut(Excuse.END_OF_TIERING, untieredTo, nanos));
+    }
+
+    /// Limits the trims so far to the records that were sent by now.
+    void closeCuts(long nanos) {
+      cutsUntil(nanos).filter(cut -> cut.offset > 0).forEach(earlierCuts::add);
+      trimmedTo = 0;
+      untieredTo = 0;
+    }
 
     /// The first offset from `from` on that no record is known to have.
     private long firstFreeOffset(long from) {
@@ -94,6 +113,11 @@ public final class TopicLedger {
   TopicLedger(Uuid id, String name) {
     this.id = id;
     this.name = name;
+  }
+
+  /// Its present and earlier names.
+  public Set<String> names() {
+    return names;
   }
 
   public PartitionLedger partition(int index) {
@@ -159,6 +183,11 @@ public final class TopicLedger {
     return partitions.values().stream().anyMatch(each -> !each.losses.isEmpty());
   }
 
+  boolean hasReportedLoss(int index, long first, long last) {
+    return partition(index).losses.stream()
+        .anyMatch(each -> each.first() <= last && first <= each.last());
+  }
+
   boolean mayDropTombstones(long ageMs) {
     return mayCompact && ageMs >= tombstoneMs;
   }
@@ -169,13 +198,13 @@ public final class TopicLedger {
   /// @param latestMs the latest time that any node has seen
   Optional<Excuse> expiry(Entry entry, long minOffset, long latestMs) {
     PartitionLedger partition = partition(entry.partition);
-    long offset = entry.offset < 0 ? partition.firstFreeOffset(minOffset) : entry.offset;
-    if (offset < partition.trimmedTo) {
-      return Optional.of(Excuse.TRIM);
-    } else if (offset < partition.untieredTo) {
-      return Optional.of(Excuse.END_OF_TIERING);
-    }
-    return retention(entry, latestMs);
+    long offset =
+        entry.knownOffset() < 0 ? partition.firstFreeOffset(minOffset) : entry.knownOffset();
+    return Stream.concat(partition.earlierCuts.stream(), partition.cutsUntil(Entry.NEVER))
+        .filter(cut -> offset < cut.offset && entry.sentNanos <= cut.nanos)
+        .map(Cut::excuse)
+        .findFirst()
+        .or(() -> retention(entry, latestMs));
   }
 
   /// Retention deletes a segment that is not uploaded yet, while the store may keep earlier ones.
@@ -201,7 +230,7 @@ public final class TopicLedger {
             each ->
                 each != entry
                     && each.partition == entry.partition
-                    && (each.offset < 0 || each.offset > entry.offset));
+                    && (each.offset < 0 || each.offset > entry.knownOffset()));
   }
 
   /// The records that may have replaced one.
@@ -247,13 +276,17 @@ public final class TopicLedger {
     partition(loss.partition().partition()).losses.add(loss);
   }
 
+  void withdraw(Loss loss) {
+    partition(loss.partition().partition()).losses.remove(loss);
+  }
+
   /// The excuse for a record that damage or a restore has taken. A transaction whose marker is lost
   /// may count as aborted in that partition.
   Optional<Excuse> loss(Entry entry) {
     boolean isLost =
-        entry.offset < 0
+        entry.knownOffset() < 0
             ? hasLostFreeOffset(entry, Span.open(entry.sentNanos, 0))
-            : isReportedLost(entry, entry.offset);
+            : isReportedLost(entry, entry.knownOffset());
     return isLost
         ? Optional.of(Excuse.REPORTED_LOSS)
         : lostMarker(entry).or(() -> Optional.ofNullable(entry.gap));
@@ -310,13 +343,21 @@ public final class TopicLedger {
         entry.together.stream()
             .filter(each -> each.topic == this && each.partition == entry.partition)
             .mapToLong(each -> each.offset)
-            .reduce(entry.offset, Math::max);
+            .reduce(entry.knownOffset(), Math::max);
     long before =
         partition(entry.partition).holders.values().stream()
             .filter(each -> each.id >= entry.firstIdAfterMarker && !each.isAbandoned)
             .mapToLong(each -> each.offset)
             .reduce(Long.MAX_VALUE, Math::min);
     return new Span(entry.sentNanos, after + 1, before);
+  }
+
+  /// Notes the offset at which a mirror, a table or a queue shows a record. Its producer may not
+  /// have learned one. A record that was sent by name may be in another topic.
+  void noteSeen(Entry entry, long offset) {
+    if (entry.topic == this && !entry.isByName) {
+      entry.seenOffset = offset;
+    }
   }
 
   /// Notes the offset that the cluster has given a record.

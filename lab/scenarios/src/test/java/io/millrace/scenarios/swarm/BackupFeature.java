@@ -8,12 +8,15 @@ import io.millrace.protocol.message.RestoreClusterRequest;
 import io.millrace.protocol.message.RestoreClusterResponse;
 import io.millrace.scenarios.oracle.Checks;
 import io.millrace.scenarios.oracle.Entry;
+import io.millrace.scenarios.oracle.Loss;
 import io.millrace.scenarios.oracle.RestoreNotes;
 import io.millrace.scenarios.oracle.Rewind;
+import io.millrace.scenarios.oracle.TopicAudit;
 import io.millrace.scenarios.oracle.TopicLedger;
 import io.millrace.storage.file.OffsetRange;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +35,9 @@ final class BackupFeature implements Feature {
 
   /// The time of the nodes at which the present history began.
   private long beganMs;
+
+  /// Follows the advice of a second cluster, while there is one.
+  private Runnable attendance = () -> {};
 
   BackupFeature(World world, Dice dice) {
     this.world = world;
@@ -87,9 +93,8 @@ final class BackupFeature implements Feature {
     RestoreClusterResponse response = restore(fresh, state.id(), topics, untilMs);
     long wantedMs = untilMs < 0 ? state.savedMs() : Math.min(untilMs, state.savedMs());
     Checks.require(
-        response.restoredMs() >= wantedMs
-            || world.counts().containsKey("damaged manifests/")
-            || old.aheadMs() + old.behindMs() > 0,
+        response.restoredMs() >= wantedMs - old.aheadMs() - old.behindMs()
+            || world.counts().containsKey("damaged manifests/"),
         () ->
             "the status has promised %d ms more than is restored"
                 .formatted(wantedMs - response.restoredMs()));
@@ -189,6 +194,11 @@ final class BackupFeature implements Feature {
     }
   }
 
+  @Override
+  public void attend() {
+    attendance.run();
+  }
+
   /// Restores one topic into a second cluster at the same address, as the docs advise.
   @Override
   public void audit() {
@@ -196,10 +206,8 @@ final class BackupFeature implements Feature {
     boolean keepsHistory =
         Long.parseLong(Objects.requireNonNull(site.settings().get("backup.history.ms")))
             > 1_000_000;
-    if (!keepsHistory
-        || world.topics("").isEmpty()
-        || world.counts().containsKey("damaged object")
-        || !dice.percent(15)) {
+    int percent = world.counts().containsKey("damaged object") ? 50 : 15;
+    if (!keepsHistory || world.topics("").isEmpty() || !dice.percent(percent)) {
       return;
     }
     String name = dice.pick(world.topics(""));
@@ -209,7 +217,15 @@ final class BackupFeature implements Feature {
     RestoreClusterResponse response =
         restore(second, site.image().archive().state().id(), List.of(name), -1);
     RestoreNotes notes = notesOf(response, second);
-    TopicReader.read(world, second, name).check(nanosOf(response.restoredMs(), site), notes);
+    List<Loss> losses = new ArrayList<>();
+    response.notes().forEach(note -> losses.addAll(StoreFeature.lossesIn(world, note)));
+    attendance =
+        () ->
+            StoreFeature.attend(
+                world, second, line -> losses.addAll(StoreFeature.lossesIn(world, line)));
+    TopicAudit audit = TopicReader.read(world, second, name);
+    attendance = () -> {};
+    audit.checkRestored(nanosOf(response.restoredMs(), site), notes, losses);
     world.pass(Duration.ofSeconds(2));
     second.destroy();
     world.count("restore beside");

@@ -5,7 +5,7 @@ import io.millrace.broker.fixture.SimulatedProgram;
 import io.millrace.client.Client;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.error.ClientException;
-import io.millrace.scenarios.oracle.Checks;
+import io.millrace.scenarios.oracle.DurabilityAudit;
 import io.millrace.simulator.SimulatedDisk;
 import io.millrace.simulator.SimulatedHost;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 /// `replicated` may lose records in a power cut, so this happens between the shifts, with a topic
 /// of its own.
 final class DurabilityFeature implements Feature {
-  private static final String TOPIC = "modes";
+  private static final String TOPIC = DurabilityAudit.TOPIC;
   private static final String HOST = "modes-client";
 
   /// A record needs new blocks on the disk.
@@ -26,7 +26,6 @@ final class DurabilityFeature implements Feature {
 
   private final World world;
   private final Dice dice;
-  private final List<String> acknowledged = new ArrayList<>();
 
   DurabilityFeature(World world, Dice dice) {
     this.world = world;
@@ -38,14 +37,13 @@ final class DurabilityFeature implements Feature {
     SimulatedCluster cluster = world.site().cluster();
     if (world.counts().containsKey("durability audit")) {
       return;
-    } else if (world.counts().containsKey("damaged file")) {
-      // Its records are not in the ledger, so a reported loss could not excuse them.
-      world.count("durability skipped after damage");
-      return;
     }
     world.count("durability audit");
     world.run("create " + TOPIC, this::create);
-    SimulatedProgram producer = new SimulatedProgram(world.simulation(), HOST, this::produce);
+    DurabilityAudit audit = new DurabilityAudit(world.ledger());
+    SimulatedProgram producer =
+        new SimulatedProgram(
+            world.simulation(), HOST, (host, stopped) -> produce(host, stopped, audit));
     producer.start();
     for (int step = dice.between(2, 5); step > 0; step--) {
       world.pass(dice.millis(100, 500));
@@ -58,15 +56,18 @@ final class DurabilityFeature implements Feature {
         .filter(node -> node.host().isUp())
         .forEach(SimulatedCluster.Node::kill);
     setFull(cluster, false);
-    cluster.nodes().forEach(SimulatedCluster.Node::restart);
-    world.await("the cluster is whole", cluster::isWhole);
-    List<String> read = world.ask("read " + TOPIC, DurabilityFeature::read);
-    List<String> kept = read.stream().filter(acknowledged::contains).toList();
-    Checks.require(
-        kept.equals(acknowledged),
-        () ->
-            "across changes of durability, %s were acknowledged, but %s are read"
-                .formatted(acknowledged, read));
+    world.await(
+        "the cluster is whole",
+        () -> {
+          // A node with a damaged file may refuse to start until the operator has mended it.
+          cluster.nodes().stream()
+              .filter(node -> !node.host().isUp())
+              .forEach(SimulatedCluster.Node::restart);
+          return cluster.isWhole();
+        });
+    List<Integer> read = world.ask("read " + TOPIC, DurabilityFeature::read);
+    world.attend();
+    audit.check(read);
     world.run("purge " + TOPIC, client -> client.admin().topics().purge(TOPIC));
   }
 
@@ -111,12 +112,12 @@ final class DurabilityFeature implements Feature {
     }
   }
 
-  private void produce(SimulatedHost host, BooleanSupplier stopped) throws InterruptedException {
+  private void produce(SimulatedHost host, BooleanSupplier stopped, DurabilityAudit audit)
+      throws InterruptedException {
     try (Client client = world.site().connect(host)) {
       for (int number = 0; !stopped.getAsBoolean(); number++) {
-        String key = Integer.toString(number);
-        client.topic(TOPIC).send(key, VALUE);
-        acknowledged.add(key);
+        audit.onAcknowledged(
+            number, client.topic(TOPIC).send(Integer.toString(number), VALUE).offset());
         host.clock().sleep(Duration.ofMillis(50));
       }
     } catch (ClientException e) {
@@ -124,10 +125,10 @@ final class DurabilityFeature implements Feature {
     }
   }
 
-  private static List<String> read(Client client) {
-    List<String> keys = new ArrayList<>();
+  private static List<Integer> read(Client client) {
+    List<Integer> keys = new ArrayList<>();
     try (var records = client.topic(TOPIC).read().untilEnd()) {
-      records.forEach(each -> keys.add(String.valueOf(each.key())));
+      records.forEach(each -> keys.add(Integer.valueOf(String.valueOf(each.key()))));
     }
     return keys;
   }

@@ -35,6 +35,9 @@ interface Feature {
   /// Ends the faults that its deeds have caused.
   default void heal() {}
 
+  /// Looks at the nodes after every step of the simulation. It must not wait.
+  default void watch() {}
+
   /// Sees a warning or an error that a node logs.
   default void onWarning(String line) {}
 

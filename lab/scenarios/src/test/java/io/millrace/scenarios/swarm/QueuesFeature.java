@@ -48,6 +48,7 @@ final class QueuesFeature implements Feature {
   private final Dice dice;
   private final QueueAudit audit;
   private final boolean hasKeyOrder;
+  private long stateStart;
 
   QueuesFeature(World world, Dice dice) {
     this.world = world;
@@ -176,9 +177,10 @@ final class QueuesFeature implements Feature {
         accepted.put(each.lock(), record);
       }
     }
-    Span state = world.site().nextOffsets(QueueAudit.STATE);
+    Span next = world.site().nextOffsets(QueueAudit.STATE);
     Span letter = world.site().nextOffsets(LETTERS);
     Set<SessionlessQueue.Lock> refused = queue.acknowledge(outcomes).keySet();
+    Span state = next.until(world.site().logEnd(QueueAudit.STATE));
     accepted.keySet().removeAll(refused);
     accepted.values().forEach(job -> audit.onAccepted(job, state));
     rejections.keySet().removeAll(refused);
@@ -202,12 +204,22 @@ final class QueuesFeature implements Feature {
   }
 
   @Override
+  public void watch() {
+    long start = world.site().logStart(QueueAudit.STATE);
+    if (start > stateStart) {
+      stateStart = start;
+      audit.onPruned(new Span(world.nanos(), start, world.site().logEnd(QueueAudit.STATE)));
+    }
+  }
+
+  @Override
   public void onWarning(String line) {
     audit.onWarning(line);
   }
 
   @Override
   public void audit() {
+    audit.checkDeliveries();
     if (world.image().topic(TOPIC).isEmpty()) {
       return;
     }
@@ -279,7 +291,8 @@ final class QueuesFeature implements Feature {
 
   @Override
   public void onRewind(Rewind rewind) {
-    audit.onRewind();
+    stateStart = 0;
+    audit.onRewind(rewind);
   }
 
   /// Lets a member hold a record. Its next delivery has to have the same number.

@@ -120,6 +120,7 @@ final class SchemasFeature implements Feature {
     }
     world.attend();
     responses.forEach(audit::check);
+    audit.onIdle(world.site().logEnd(TOPIC));
     world.count("schema audit");
   }
 

@@ -170,6 +170,11 @@ final class Site implements Metadata {
     return logs(topic).mapToLong(PartitionLog::logEndOffset).max().orElse(Long.MAX_VALUE);
   }
 
+  /// The highest start offset of the replicas of a topic with one partition.
+  long logStart(String topic) {
+    return logs(topic).mapToLong(PartitionLog::logStartOffset).max().orElse(0);
+  }
+
   private Stream<PartitionLog> logs(String topic) {
     return cluster.nodes().stream()
         .flatMap(node -> ReplicaBatches.find(node, new TopicPartition(topic, 0)).stream())

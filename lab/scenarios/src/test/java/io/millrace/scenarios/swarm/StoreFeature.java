@@ -11,6 +11,7 @@ import io.millrace.simulator.StoreFaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// Tiered topics, the faults of the store, and damage to one of its objects.
 final class StoreFeature implements Feature {
@@ -131,37 +132,50 @@ final class StoreFeature implements Feature {
 
   @Override
   public void attend() {
-    if (world.site().cluster().nodes().stream().allMatch(SimulatedCluster.Node::isServing)) {
-      List<String> problems = status(world, world.site()).problems();
+    attend(world, world.site(), line -> takeReport(world, line));
+  }
+
+  /// @param reports gets the lines that name lost records
+  static void attend(World world, Site site, Consumer<String> reports) {
+    if (site.cluster().nodes().stream().allMatch(SimulatedCluster.Node::isServing)) {
+      List<String> problems = status(world, site).problems();
       if (problems.stream().anyMatch(each -> each.contains("skip-lost"))) {
-        world.run("skip lost records", this::skipLost);
+        var _ = world.ask(site, "skip lost records", client -> skipLost(world, client, reports));
       } else if (problems.stream().anyMatch(each -> each.contains("create that object"))) {
-        store.write("archives/" + world.image().archive().state().id(), new byte[1]);
+        world
+            .simulation()
+            .store(ADDRESS)
+            .write("archives/" + site.image().archive().state().id(), new byte[1]);
       }
     }
   }
 
-  private void skipLost(Client client) {
+  private static boolean skipLost(World world, Client client, Consumer<String> reports) {
     // The list is taken first, since the response to the deed may be lost.
     for (boolean isDryRun : List.of(true, false)) {
       for (String range :
           World.call(client, operations -> operations.backup().skipLost(List.of(), isDryRun))) {
-        takeReport(world, range);
+        reports.accept(range);
         world.count("skipped");
       }
     }
+    return true;
   }
 
   /// Excuses the records that a line calls lost.
   static void takeReport(World world, String line) {
-    for (Loss loss : Loss.inStore(line, world.nanos())) {
-      // The later history has swept objects that old disks still refer to.
-      Checks.require(
-          world.counts().containsKey("damaged object")
-              || world.counts().containsKey("put the disks back"),
-          () -> "nothing has damaged the store, but " + line);
-      world.report(loss);
-    }
+    lossesIn(world, line).forEach(world::report);
+  }
+
+  static List<Loss> lossesIn(World world, String line) {
+    List<Loss> losses = Loss.inStore(line, world.nanos());
+    // The later history has swept objects that old disks still refer to.
+    Checks.require(
+        losses.isEmpty()
+            || world.counts().containsKey("damaged object")
+            || world.counts().containsKey("put the disks back"),
+        () -> "nothing has damaged the store, but " + line);
+    return losses;
   }
 
   /// A healthy cluster catches up, and has no problem left.

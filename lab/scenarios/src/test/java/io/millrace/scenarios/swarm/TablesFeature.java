@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The tables of topics, which [TableAudit] judges.
@@ -28,7 +29,8 @@ final class TablesFeature implements Feature {
 
   private final Map<Uuid, TableAudit> audits = new TreeMap<>();
 
-  private boolean mayHaveLostFiles;
+  /// The notes of the run up to its last rewind.
+  private List<String> beforeRewind = List.of();
 
   TablesFeature(World world, Dice dice) {
     this.world = world;
@@ -64,7 +66,7 @@ final class TablesFeature implements Feature {
   }
 
   private void drop(Client client, DescribedTable table) {
-    world.note("drop table " + table.name());
+    world.note("drop table " + table.name() + " " + table.topicId());
     var _ =
         World.call(
             client,
@@ -135,7 +137,7 @@ final class TablesFeature implements Feature {
 
   private boolean isSettled(DescribedTable table) {
     // The later history may have dropped a table that old disks, or the backup, still refer to.
-    if (table.problem().contains("table drop") && mayHaveLostFiles) {
+    if (table.problem().contains("table drop") && mayHaveLostFiles(table)) {
       world.run("drop a lost table", client -> drop(client, table));
     }
     return table.lagOffsets() == 0
@@ -146,9 +148,16 @@ final class TablesFeature implements Feature {
 
   @Override
   public void onRewind(Rewind rewind) {
-    mayHaveLostFiles |=
-        world.diary().stream()
-            .anyMatch(line -> line.contains("drop table") || line.contains("purge"));
+    beforeRewind = List.copyOf(world.diary());
+  }
+
+  private boolean mayHaveLostFiles(DescribedTable table) {
+    Set<String> names = world.ledger().topic(table.topicId()).names();
+    return beforeRewind.stream()
+        .anyMatch(
+            line ->
+                line.endsWith(" " + table.topicId())
+                    || names.stream().anyMatch(name -> line.endsWith(" purge " + name)));
   }
 
   private static TableAudit.Row rowOf(StoredTable.Row row) {

@@ -209,6 +209,7 @@ final class World {
         () -> {
           if (site != null) {
             ledger.watch(site);
+            features.forEach(Feature::watch);
           }
           return done.getAsBoolean();
         });
