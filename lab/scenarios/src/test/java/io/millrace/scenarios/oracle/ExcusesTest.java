@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each [Excuse] has histories in which it covers one record. A bug is planted right beside that
 /// record, at the next offset, key or group, and the audit must find it.
@@ -592,6 +593,48 @@ final class ExcusesTest {
     assertThatThrownBy(check::run).hasMessageContaining("without a cause");
     history.reportLost("keyed0", 1);
     check.run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "the source has deleted offsets 400 to 501 of keyed0-0, which may have ended a transaction",
+        "the source has compacted or lost a transaction of keyed0-0 that is open here from offset 500"
+      })
+  void aLossElsewhereIsNoCauseForAHalt(String reason) {
+    SmallHistory history = newHistory();
+    history.transact(500, false);
+    history.reportLost("keyed0", 0);
+    Runnable check =
+        () -> new MirrorAudit().checkHalted(history.without(0), reason, history.recordsWithout());
+
+    assertThatThrownBy(check::run).hasMessageContaining("without a cause");
+    history.reportLost("keyed0", 501);
+    check.run();
+  }
+
+  @Test
+  void aMirrorHasNoRecordTwice() {
+    SmallHistory history = newHistory();
+    var copy = Stream.concat(history.recordsWithout().stream(), history.recordsWithout(0).stream());
+
+    assertThatThrownBy(() -> new MirrorAudit().check(history.without(), copy.toList()))
+        .hasMessageContaining("twice");
+  }
+
+  @Test
+  void aLostCommitSetsAGroupBackOnlyToTheOneBefore() {
+    SmallHistory history = newHistory();
+    GroupAudit groups = groupThatSkips(history, -1);
+    for (long offset = 1; offset <= 3; offset++) {
+      Span span = Span.open(history.ledger.nanos(), 8 + offset);
+      groups.onAcknowledged(groups.onCommit(position(history), offset, span), 9 + offset);
+      history.pass(1);
+    }
+    history.reportLost(GroupAudit.TOPIC, 11);
+
+    assertThatThrownBy(() -> check(groups, history, 1)).hasMessageContaining(BACK);
+    check(groups, history, 2);
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -32,6 +33,11 @@ public final class GroupAudit {
   /// The part of the coordinator's log that was written since the last audit or restore.
   private Span recent = Span.open(0, 0);
 
+  private long rewoundNanos;
+
+  /// Compaction may have removed the commits below this offset of the coordinator's log.
+  private long sealedEnd;
+
   public record Position(String group, Uuid topicId, int partition) {}
 
   /// An attempt to commit an offset.
@@ -54,6 +60,11 @@ public final class GroupAudit {
 
   public void onProcessed(String group, int id) {
     processed.computeIfAbsent(group, _ -> new HashMap<>()).putIfAbsent(id, ledger.nanos());
+  }
+
+  /// Notes where the active segment of the coordinator's log begins.
+  public void onSealed(long end) {
+    sealedEnd = Math.max(sealedEnd, end);
   }
 
   public Commit onCommit(Position position, long offset, Span span) {
@@ -207,20 +218,42 @@ public final class GroupAudit {
           .require(
               NAME,
               entry.id,
-              topic.knownExcuse(entry).or(() -> setback(position, matters)),
+              topic.knownExcuse(entry).or(() -> setback(position, entry.offset, matters)),
               () ->
                   "%s has gone back from offset %d to %d of %s-%d"
                       .formatted(position.group, before, now, topic, position.partition));
     }
   }
 
-  private Optional<Excuse> setback(Position position, Predicate<Commit> matters) {
+  private Optional<Excuse> setback(Position position, long offset, Predicate<Commit> matters) {
     if (notes.isReset(position.group, ledger.topic(position.topicId))) {
       return Optional.of(Excuse.RESET_BY_RESTORE);
     }
-    return mayHaveLostLastCommit(position, matters)
+    return offset >= intactOffset(position) && mayHaveLostLastCommit(position, matters)
         ? Optional.of(Excuse.LOST_COMMIT)
         : Optional.empty();
+  }
+
+  /// The offset below which no loss sets a group back: the lowest that was sent with or after the
+  /// last commit that is neither lost nor compacted. -1 if there is no such commit.
+  private long intactOffset(Position position) {
+    TopicLedger topic = ledger.topic(position.topicId);
+    List<Commit> own = commits.stream().filter(each -> each.position.equals(position)).toList();
+    OptionalLong intactNanos =
+        own.stream()
+            .filter(each -> each.acknowledgedNanos != Entry.NEVER)
+            .filter(each -> each.span.nanos() >= rewoundNanos && each.span.from() >= sealedEnd)
+            .filter(each -> !ledger.mayBeLost(TOPIC, each.span))
+            .mapToLong(each -> each.span.nanos())
+            .max();
+    if (intactNanos.isEmpty() || topic.mayBeDeleted || namesakes(topic).findAny().isPresent()) {
+      return -1;
+    }
+    return own.stream()
+        .filter(each -> each.acknowledgedNanos >= intactNanos.getAsLong())
+        .mapToLong(each -> each.offset)
+        .min()
+        .orElseThrow();
   }
 
   /// Also counts a commit that was the last one at the last audit: the group may have started again
@@ -247,6 +280,8 @@ public final class GroupAudit {
         .filter(each -> each.acknowledgedNanos >= rewind.nanos())
         .forEach(each -> each.acknowledgedNanos = Entry.NEVER);
     notes = rewind.notes();
+    rewoundNanos = ledger.nanos();
+    sealedEnd = 0;
     recent = Span.open(ledger.nanos(), 0);
   }
 }

@@ -26,8 +26,11 @@ import java.util.regex.Pattern;
 /// aborted one.
 public final class MirrorAudit {
   private static final String NAME = "mirror";
-  private static final Pattern DIVERGED =
-      Pattern.compile("the source no longer has offsets (\\d+) to (\\d+) of \\S+-(\\d+),");
+  private static final Pattern RANGE =
+      Pattern.compile(
+          "the source (?:no longer has|has deleted) offsets (?<first>\\d+) to (?<last>\\d+) of \\S+-(?<partition>\\d+),");
+  private static final Pattern OPEN =
+      Pattern.compile("-(\\d+) that is open here from offset (\\d+)");
 
   /// The copy follows a change of settings some seconds late, so it may lack more than its source.
   private final Map<Entry, Excuse> removed = new HashMap<>();
@@ -75,25 +78,30 @@ public final class MirrorAudit {
   public void checkHalted(
       TopicAudit source, String reason, List<StoredRecord<String, String>> copy) {
     Checks.require(
-        hasCause(source.topic, reason),
+        hasCause(source, reason),
         () -> "the mirror has halted %s without a cause: %s".formatted(source.topic, reason));
     var _ = checkRecords(source, copy);
   }
 
-  private static boolean hasCause(TopicLedger topic, String reason) {
+  private static boolean hasCause(TopicAudit source, String reason) {
+    TopicLedger topic = source.topic;
     boolean hasTransactions = topic.entries.stream().anyMatch(each -> each.isTransactional);
-    Matcher diverged = DIVERGED.matcher(reason);
+    Matcher range = RANGE.matcher(reason);
+    Matcher open = OPEN.matcher(reason);
     if (reason.startsWith("the source has deleted it") || reason.startsWith("it was recreated")) {
       return topic.mayBeDeleted;
-    } else if (reason.startsWith("the source has deleted offsets")) {
-      return hasTransactions;
-    } else if (diverged.lookingAt()) {
-      return topic.hasReportedLoss(
-          Integer.parseInt(diverged.group(3)),
-          Long.parseLong(diverged.group(1)),
-          Long.parseLong(diverged.group(2)));
-    } else if (HaltException.isMissedMarker(reason)) {
-      return hasTransactions && (topic.mayHaveCompacted() || topic.hasReportedLoss());
+    } else if (range.lookingAt()) {
+      int partition = Integer.parseInt(range.group("partition"));
+      long first = Long.parseLong(range.group("first"));
+      long last = Long.parseLong(range.group("last"));
+      return reason.startsWith("the source has deleted offsets")
+          ? hasTransactions && source.mayHaveDeleted(partition, first, last)
+          : topic.hasReportedLoss(partition, first, last);
+    } else if (HaltException.isMissedMarker(reason) && open.find()) {
+      return hasTransactions
+          && (topic.mayHaveCompacted()
+              || topic.hasReportedLoss(
+                  Integer.parseInt(open.group(1)), Long.parseLong(open.group(2)), Long.MAX_VALUE));
     }
     return reason.contains("longer than delete.retention.ms") && topic.mayHaveCompacted();
   }
@@ -118,7 +126,7 @@ public final class MirrorAudit {
       }
       source.checkCommitted(NAME, entry);
       if (record.partition() == entry.partition && record.offset() == entry.offset) {
-        copied.add(entry);
+        Checks.require(copied.add(entry), () -> "the mirror has " + entry + " twice");
       } else if (entry.offset >= 0) {
         excuses.require(
             NAME,

@@ -185,6 +185,17 @@ public final class TopicAudit {
     }
   }
 
+  /// Whether each record in a range of offsets is gone, which [#settle] judges, or may be gone.
+  boolean mayHaveDeleted(int partition, long first, long last) {
+    return present.stream()
+        .noneMatch(
+            each ->
+                each.partition == partition
+                    && each.offset >= first
+                    && each.offset <= last
+                    && excuse(each).isEmpty());
+  }
+
   /// Why a reader of the topic may have missed a record.
   Optional<Excuse> excuse(Entry entry) {
     return topic.loss(entry).or(() -> removal(entry));

@@ -179,10 +179,6 @@ public final class TopicLedger {
     return mayHaveCompacted;
   }
 
-  boolean hasReportedLoss() {
-    return partitions.values().stream().anyMatch(each -> !each.losses.isEmpty());
-  }
-
   boolean hasReportedLoss(int index, long first, long last) {
     return partition(index).losses.stream()
         .anyMatch(each -> each.first() <= last && first <= each.last());

@@ -135,6 +135,7 @@ final class GroupsFeature implements Feature {
   public void audit() {
     Map<Position, Long> offsets = offsets();
     world.attend();
+    audit.onSealed(world.site().activeSegment(GroupAudit.TOPIC));
     audit.check(offsets, nextOffsets());
     world.count("group audit");
   }
@@ -165,6 +166,7 @@ final class GroupsFeature implements Feature {
     return () -> {
       Map<Position, Long> after = offsets();
       world.attend();
+      audit.onSealed(world.site().activeSegment(GroupAudit.TOPIC));
       audit.checkRestart(before, after, nextOffsets());
     };
   }

@@ -44,11 +44,15 @@ final class QueuesFeature implements Feature {
   /// Longer than a leader holds a warning back.
   private static final Duration WARNING_DELAY = Duration.ofSeconds(12);
 
+  /// A look after every step would slow the run down.
+  private static final Duration WATCH_INTERVAL = Duration.ofMillis(5);
+
   private final World world;
   private final Dice dice;
   private final QueueAudit audit;
   private final boolean hasKeyOrder;
   private long stateStart;
+  private long nextWatchNanos;
 
   QueuesFeature(World world, Dice dice) {
     this.world = world;
@@ -205,6 +209,10 @@ final class QueuesFeature implements Feature {
 
   @Override
   public void watch() {
+    if (world.nanos() < nextWatchNanos) {
+      return;
+    }
+    nextWatchNanos = world.nanos() + WATCH_INTERVAL.toNanos();
     long start = world.site().logStart(QueueAudit.STATE);
     if (start > stateStart) {
       stateStart = start;

@@ -175,6 +175,14 @@ final class Site implements Metadata {
     return logs(topic).mapToLong(PartitionLog::logStartOffset).max().orElse(0);
   }
 
+  /// The highest base offset of the segments of a topic with one partition.
+  long activeSegment(String topic) {
+    return logs(topic)
+        .mapToLong(log -> log.view().segments().toList().getLast().baseOffset())
+        .max()
+        .orElse(0);
+  }
+
   private Stream<PartitionLog> logs(String topic) {
     return cluster.nodes().stream()
         .flatMap(node -> ReplicaBatches.find(node, new TopicPartition(topic, 0)).stream())
