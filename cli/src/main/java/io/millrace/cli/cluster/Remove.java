@@ -66,7 +66,12 @@ final class Remove extends AdminCommand {
     if (needsDrain) {
       warnOfDeletedTopics(client, out);
     }
-    if (!confirmation.confirm(() -> describe(client, quorum, needsDrain))) {
+    if (!confirmation.confirm(
+        () ->
+            isListed
+                ? describe(client, quorum, needsDrain)
+                : "unregister node %d, if it is a stopped controller: no broker or voter has this id"
+                    .formatted(node))) {
       return;
     }
     // A controller whose vote was taken may have only its registration, which brokers do not list.
