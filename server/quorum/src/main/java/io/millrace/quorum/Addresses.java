@@ -54,21 +54,19 @@ final class Addresses {
   }
 
   /// This node with its current address. If it was removed and added at another one, its configured
-  /// voters may still have the old address, although they agree with the quorum on all others.
+  /// voters may still have the old address. They are the newer ones only if they give all voters
+  /// new addresses, and this node its own port: a listener need not show a new host name.
   Voter self(RaftConfiguration kept) {
     List<Voter> voters = Peers.voters(kept.getCurrentPeers());
+    boolean haveAllMoved =
+        self.port() == listening.port()
+            && voters.stream()
+                .noneMatch(each -> isAt(each, configured.getOrDefault(Peers.id(each), each)));
     boolean isStoredRight =
         voters.size() > 1
-            && voters.stream().anyMatch(each -> each.nodeId() == self.nodeId())
             && voters.stream()
-                .allMatch(
-                    each ->
-                        isAt(
-                            each,
-                            each.nodeId() == self.nodeId()
-                                ? listening
-                                : configured.getOrDefault(Peers.id(each), each)));
-    return isStoredRight ? listening : self;
+                .anyMatch(each -> each.nodeId() == self.nodeId() && isAt(each, listening));
+    return isStoredRight && !haveAllMoved ? listening : self;
   }
 
   /// Returns the voter with its current address.
@@ -84,11 +82,23 @@ final class Addresses {
   /// address. Called regularly.
   void explainSilence(RaftConfiguration kept, boolean hasLeader, Clock clock) {
     @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
-    if (hasLeader || own == null || isAt(self(kept), Peers.voter(own))) {
+    boolean isMisplaced =
+        own == null ? !isAt(self, listening) : !isAt(self(kept), Peers.voter(own));
+    if (hasLeader || !isMisplaced) {
       nextWarning = Deadline.NEVER;
     } else if (nextWarning.isNever()) {
       nextWarning = clock.deadlineIn(PATIENCE);
-    } else if (clock.isPast(nextWarning)) {
+    } else if (clock.isPast(nextWarning) && own == null) {
+      nextWarning = clock.deadlineIn(REMINDER);
+      LOG.warn(
+          "This former voter hears from no leader. It listens at {}:{}, but controller.quorum.voters"
+              + " has it at {}:{}. If it has moved, replace that setting with"
+              + " controller.quorum.bootstrap.servers",
+          listening.host(),
+          listening.port(),
+          self.host(),
+          self.port());
+    } else if (clock.isPast(nextWarning) && own != null) {
       nextWarning = clock.deadlineIn(REMINDER);
       LOG.warn(
           "This voter hears from no leader. It listens at {}:{} now, but the quorum has it at {}, where"
