@@ -1,7 +1,6 @@
 package io.millrace.storage.directory;
 
 import io.millrace.host.DiskFullException;
-import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.checkpoint.StartOffset;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.health.DiskReserve;
@@ -189,7 +188,7 @@ public final class LogMove {
     }
     List<OffsetRange> lost = source.damage().lostOffsets();
     if (!lost.isEmpty()) {
-      LostOffsets.add(target.home().host().disk(), copy.path(), lost);
+      copy.damage().noteLost(lost);
     }
   }
 

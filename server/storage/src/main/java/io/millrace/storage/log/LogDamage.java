@@ -35,6 +35,12 @@ public final class LogDamage {
   private volatile boolean isUnreadableReported;
   private volatile @Nullable Boolean hadLostOffsets;
 
+  /// Every read for a follower asks for lost offsets. A log without any needs no disk call for
+  /// that.
+  private volatile boolean wasFoundWhole;
+
+  private volatile boolean hasNotedLoss;
+
   LogDamage(LogView log, Disk disk, Path path, LogRecovery.Findings found) {
     this.log = log;
     this.disk = disk;
@@ -72,8 +78,13 @@ public final class LogDamage {
 
   /// Like [#lostOffsets], but empty if the file cannot be read: the records matter more than it.
   public List<OffsetRange> lostOffsetsForFollower() {
+    if (wasFoundWhole && !hasNotedLoss) {
+      return List.of();
+    }
     try {
-      return lostOffsets();
+      List<OffsetRange> lost = lostOffsets();
+      wasFoundWhole = lost.isEmpty();
+      return lost;
     } catch (IOException e) {
       if (!isUnreadableReported) {
         isUnreadableReported = true;
@@ -137,8 +148,9 @@ public final class LogDamage {
         .reduce(offset, Math::max);
   }
 
-  /// Notes, durably, offsets that a follower lacks because its leader has lost them.
+  /// Notes, durably, offsets that this replica or its leader has lost.
   public void noteLost(List<OffsetRange> offsets) throws IOException {
+    hasNotedLoss = true;
     LostOffsets.add(disk, path, offsets);
   }
 

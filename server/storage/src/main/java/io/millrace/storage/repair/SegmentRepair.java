@@ -413,7 +413,7 @@ final class SegmentRepair {
   private boolean run(SegmentSwap swap, Segment damaged, Segment repaired) throws IOException {
     boolean keepsFile = !lost.isEmpty() || isMixed;
     if (keepsFile) {
-      LostOffsets.add(disk, path, lost);
+      log.damage().noteLost(lost);
     }
     if (!copied.isEmpty()) {
       log.reshaping().forgetCompacted();
