@@ -146,6 +146,11 @@ public record Partition(
     return reassignment.adding();
   }
 
+  /// The replicas that a reassignment is still copying. Commits do not need them.
+  public List<Integer> copies() {
+    return adding().stream().filter(id -> !isr().contains(id) && !elr().contains(id)).toList();
+  }
+
   public boolean isReassigning() {
     return !removing().isEmpty() || !adding().isEmpty();
   }

@@ -16,6 +16,7 @@ final class FollowerProgress {
 
   private long fetchedNanos;
   private long leaderEndWhenFetched;
+  private boolean keepsUp;
 
   /// A follower that counts as caught up at `caughtUpNanos`.
   FollowerProgress(int brokerId, long caughtUpNanos) {
@@ -50,6 +51,10 @@ final class FollowerProgress {
       long fromBrokerEpoch,
       long leaderEnd,
       long nowNanos) {
+    if (fromBrokerEpoch != brokerEpoch) {
+      forgetLastFetch();
+    }
+    keepsUp = fetchOffset >= Math.min(leaderEnd, leaderEndWhenFetched);
     if (fetchOffset >= leaderEnd) {
       caughtUp(nowNanos);
     } else if (fetchOffset >= leaderEndWhenFetched) {
@@ -63,6 +68,17 @@ final class FollowerProgress {
       leaderEndWhenFetched = leaderEnd;
       fetchedNanos = nowNanos;
     }
+  }
+
+  /// Whether its last fetch showed all records that the leader had at the fetch before.
+  boolean keepsUp() {
+    return keepsUp;
+  }
+
+  /// For a follower that has restarted or left the ISR, and may have missed many records since.
+  void forgetLastFetch() {
+    keepsUp = false;
+    leaderEndWhenFetched = Long.MAX_VALUE;
   }
 
   /// Notes whether the follower has all records now. This is needed because its incremental fetches

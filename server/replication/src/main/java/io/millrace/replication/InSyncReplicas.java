@@ -82,6 +82,12 @@ final class InSyncReplicas {
       isMetadataStale = false;
       isUncertain = false;
     }
+    for (FollowerProgress follower : followers.values()) {
+      if (registration.isr().contains(follower.brokerId)
+          && !newer.isr().contains(follower.brokerId)) {
+        follower.forgetLastFetch();
+      }
+    }
     registration = newer;
     followers.keySet().removeIf(id -> !newer.replicas().contains(id));
     addFollowers(context.clock().nanos());
@@ -212,7 +218,9 @@ final class InSyncReplicas {
   /// deleted. Otherwise those records would reappear if the replica became leader.
   ///
   /// @param least the high watermark, or the start offset of the leader epoch if that is higher
-  Optional<IsrChanges.Proposal> propose(long least, long leaderStart, long leaderEnd) {
+  /// @param commits whether enough replicas are in sync for the high watermark to advance
+  Optional<IsrChanges.Proposal> propose(
+      long least, long leaderStart, long leaderEnd, boolean commits) {
     long now = context.clock().nanos();
     if (underWay != null || isMetadataStale || now - pausedUntilNanos < 0) {
       return Optional.empty();
@@ -225,7 +233,7 @@ final class InSyncReplicas {
         if (!isr.contains(follower.brokerId)
             && follower.endOffset() >= least
             && follower.startOffset() >= leaderStart
-            && !isLaggingCopy(follower.brokerId, leaderEnd, now)
+            && (commits || isNearEnd(follower, leaderEnd, now))
             && isEligible(follower)) {
           wanted.add(follower.brokerId);
         }
@@ -248,10 +256,11 @@ final class InSyncReplicas {
     return Optional.of(proposal);
   }
 
-  /// A copy may replace this leader as soon as it is in sync. While nothing is committed, the high
-  /// watermark can be far behind the records that were acknowledged with `acks=1`.
-  private boolean isLaggingCopy(int brokerId, long leaderEnd, long now) {
-    return registration.copies().contains(brokerId) && isLagging(brokerId, leaderEnd, now);
+  /// A replica may replace this leader as soon as it is in sync, as in a drain. While nothing is
+  /// committed, the high watermark can be far behind the records acknowledged with `acks=1`.
+  private boolean isNearEnd(FollowerProgress follower, long leaderEnd, long now) {
+    return follower.endOffset() >= leaderEnd
+        || (follower.keepsUp() && follower.isCaughtUp(leaderEnd, now, maxLagNanos));
   }
 
   private boolean isLagging(int brokerId, long leaderEnd, long now) {

@@ -243,6 +243,17 @@ public final class LedPartition implements HostedPartition {
     return isrSize >= requiredReplicas();
   }
 
+  /// Notes that the records below `endOffset` are acknowledged before their commit (`acks=1`).
+  /// Returns false if the leadership has ended: the log may be deleted without keeping them.
+  public boolean tryAcknowledgeEarly(long endOffset) {
+    replica.noteAcknowledged(endOffset);
+    if (!closed) {
+      return true;
+    }
+    LedPartition next = successor();
+    return next != null && next.tryAcknowledgeEarly(endOffset);
+  }
+
   /// False while nothing can be committed, because replicas are missing or the disk hangs.
   public boolean canCommit() {
     return hasEnoughReplicas() && !log.hangs();
@@ -557,7 +568,11 @@ public final class LedPartition implements HostedPartition {
   private Optional<IsrChanges.Proposal> nextProposal() {
     // The replicas of a tiered partition take its start from the metadata, not from this log.
     long start = log.remote() == null ? log.logStartOffset() : 0;
-    return inSync.propose(Math.max(replica.highWatermark(), epochStart), start, log.logEndOffset());
+    return inSync.propose(
+        Math.max(replica.highWatermark(), epochStart),
+        start,
+        log.logEndOffset(),
+        hasEnoughReplicas());
   }
 
   private void send(IsrChanges.Proposal proposal) {
@@ -582,7 +597,15 @@ public final class LedPartition implements HostedPartition {
     }
     lock.lock();
     try {
-      return inSync.isAwaited(followerId, log.logEndOffset()) ? null : context.throttle();
+      FollowerProgress follower = inSync.follower(followerId);
+      // Commits resume only when it is near the end, which a throttle could prevent for good.
+      boolean isNeeded =
+          !hasEnoughReplicas()
+              && follower != null
+              && follower.endOffset() >= replica.highWatermark();
+      return isNeeded || inSync.isAwaited(followerId, log.logEndOffset())
+          ? null
+          : context.throttle();
     } finally {
       lock.unlock();
     }

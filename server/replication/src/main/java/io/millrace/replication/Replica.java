@@ -4,6 +4,7 @@ import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,9 @@ public final class Replica {
   private volatile @Nullable Origin origin;
   private volatile boolean isMirrored;
   private volatile long mirrorCut = -1;
+
+  /// The end of the records that were acknowledged before their commit (`acks=1`).
+  private final AtomicLong acknowledgedEnd = new AtomicLong();
 
   /// Held while a follower raises the log start offset, and while that is noted as durable.
   private final ReentrantLock starting = new ReentrantLock();
@@ -59,6 +63,15 @@ public final class Replica {
     // seen.
     long committed = highWatermark;
     return Math.min(committed, log.firstUnstableOffset());
+  }
+
+  void noteAcknowledged(long endOffset) {
+    acknowledgedEnd.accumulateAndGet(endOffset, Math::max);
+  }
+
+  /// Whether this replica has acknowledged records that no other one may have.
+  public boolean hasAcknowledgedUncommitted() {
+    return Math.min(acknowledgedEnd.get(), log.logEndOffset()) > highWatermark;
   }
 
   public void throttle(Throttled roles) {

@@ -119,6 +119,74 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
         });
   }
 
+  @Test
+  void whileNothingIsCommittedAReplicaReturnsOnlyNearTheEnd() {
+    logs.run(
+        () -> {
+          LedPartition led = lead(Durability.REPLICATED, 2, 0, 1);
+          led.append(logs.batch(10, 10));
+          fetch(led, 1, 10);
+          partitionEpoch++;
+          led.update(registration(0), 2);
+          led.append(logs.batch(10, 10));
+
+          fetch(led, 1, 10);
+          fetch(led, 1, 15);
+          assertThat(proposals).isEmpty();
+          led.append(logs.batch(10, 10));
+          fetch(led, 1, 20);
+          assertThat(proposals).hasSize(1);
+        });
+  }
+
+  @Test
+  void aReplicaKnowsWhetherItAloneMayHaveAcknowledgedRecords() {
+    logs.run(
+        () -> {
+          Replica replica = new Replica(logs.log(0, Durability.REPLICATED));
+          LedPartition led =
+              new LedPartition(replica, registration(0, 1), context(Duration.ofSeconds(10)), 1);
+          led.append(logs.batch(10, 10));
+          assertThat(replica.hasAcknowledgedUncommitted()).isFalse();
+          assertThat(led.tryAcknowledgeEarly(10)).isTrue();
+          assertThat(replica.hasAcknowledgedUncommitted()).isTrue();
+          fetch(led, 1, 10);
+          assertThat(replica.hasAcknowledgedUncommitted()).isFalse();
+          led.append(logs.batch(10, 10));
+          led.close();
+          assertThat(led.tryAcknowledgeEarly(20)).isFalse();
+        });
+  }
+
+  @Test
+  void aRestartedFollowerDoesNotKeepUpByItsLastFetchBefore() {
+    FollowerProgress follower = new FollowerProgress(1, 0);
+    follower.fetched(10, 10, 0, 100, 10, 1);
+    follower.fetched(10, 10, 0, 101, 500, 2);
+    assertThat(follower.keepsUp()).isFalse();
+    follower.fetched(500, 500, 0, 101, 510, 3);
+    assertThat(follower.keepsUp()).isTrue();
+  }
+
+  @Test
+  void aReplicaThatCommitsWaitForIsNotThrottledBeyondTheHighWatermark() {
+    logs.run(
+        () -> {
+          LedPartition led = lead(Durability.REPLICATED, 2, 0, 1);
+          led.replica().throttle(new Replica.Throttled(true, false));
+          led.append(logs.batch(10, 10));
+          fetch(led, 1, 10);
+          partitionEpoch++;
+          led.update(registration(0), 2);
+          led.append(logs.batch(10, 10));
+
+          fetch(led, 2, 5);
+          assertThat(led.throttle(2)).isNotNull();
+          fetch(led, 2, 10);
+          assertThat(led.throttle(2)).isNull();
+        });
+  }
+
   private static void reportStart(LedPartition partition, int broker, long start) {
     var _ = report(partition, FetchReader.replica(broker, 100 + broker), 10, start);
   }

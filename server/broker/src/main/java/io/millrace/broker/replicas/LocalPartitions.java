@@ -150,7 +150,7 @@ public final class LocalPartitions implements ImageListener {
                 image.partition(each.getKey()).filter(now -> now.isOn(brokerId)).isPresent()
                     || !isLeftOver(each.getKey(), each.getValue()));
     if (!settings.started().get(BrokerKeys.ACCEPT_OLDER_METADATA)) {
-      leftOver.keySet().forEach(this::delete);
+      leftOver.keySet().forEach(this::giveUp);
       storage.directories().runJobs();
     } else if (!leftOver.isEmpty()) {
       LOG.warn(
@@ -205,6 +205,7 @@ public final class LocalPartitions implements ImageListener {
                   delete(name);
                 }
               });
+      storage.directories().removeTruncatedRecords(topic.name(), index -> !isHere(topic, index));
     }
     deleted.follow(delta, storage.assignments().isRegistered());
     storage.directories().runJobs();
@@ -319,7 +320,7 @@ public final class LocalPartitions implements ImageListener {
               if (placement.isOn(brokerId)) {
                 place(name, topic, placement, config);
               } else if (hosted.containsKey(name) || (earlier != null && earlier.isOn(brokerId))) {
-                delete(name);
+                giveUp(name);
               } else if (earlier == null && isLeftOver(name, topic.id())) {
                 leftOver.put(name, topic.id());
               }
@@ -353,9 +354,7 @@ public final class LocalPartitions implements ImageListener {
             placement.replicas(),
             placement.isr(),
             placement.uncleanEpoch(),
-            placement.adding().stream()
-                .filter(id -> !placement.isr().contains(id) && !placement.elr().contains(id))
-                .toList());
+            placement.copies());
     try {
       Optional<LogDirectory> home = home(name, topic, placement);
       boolean isBack =
@@ -621,6 +620,19 @@ public final class LocalPartitions implements ImageListener {
   private void delete(TopicPartition name) {
     release(name);
     storage.directories().addDeletion(name);
+  }
+
+  private boolean isHere(Topic topic, int index) {
+    Partition placement = topic.partition(index);
+    return placement != null && placement.isOn(brokerId);
+  }
+
+  /// Like [#delete], for a replica that was moved to another broker.
+  private void giveUp(TopicPartition name) {
+    Replica replica = hosted.get(name);
+    release(name);
+    boolean keepsEnd = replica != null && replica.hasAcknowledgedUncommitted();
+    storage.directories().addDeparture(name, keepsEnd);
   }
 
   private void reconfigure(Topic topic, ClusterImage image) {

@@ -5,6 +5,7 @@ import io.millrace.host.LaterFormatException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.compaction.CompactionOptions;
+import io.millrace.storage.file.Helpers;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.health.LogDirectoryException;
 import io.millrace.storage.log.LogDirectoryOptions;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -476,14 +478,33 @@ public final class LogDirectories implements Closeable {
   /// Orders the deletion of a partition's log, whichever directory it is in. See [#runJobs].
   public void addDeletion(TopicPartition partition) {
     for (LogDirectory directory : online()) {
-      directory.jobs().addRemoval(partition, Uuid.ZERO, () -> delete(directory, partition));
+      Helpers.Job job = () -> directory.deleteLog(partition);
+      directory.jobs().addRemoval(partition, Uuid.ZERO, () -> delete(directory, partition, job));
     }
   }
 
-  private static void delete(LogDirectory directory, TopicPartition partition) {
+  /// Like [#addDeletion], for a partition that continues on other brokers. The records that this
+  /// replica has truncated stay.
+  ///
+  /// @param keepsEnd whether its records above the high watermark join those
+  public void addDeparture(TopicPartition partition, boolean keepsEnd) {
+    for (LogDirectory directory : online()) {
+      Helpers.Job job = () -> directory.deleteDepartedLog(partition, keepsEnd);
+      directory.jobs().addRemoval(partition, Uuid.ZERO, () -> delete(directory, partition, job));
+    }
+  }
+
+  /// Removes what earlier replicas of deleted partitions have left. Does not wait for a disk.
+  public void removeTruncatedRecords(String topic, IntPredicate partitions) {
+    for (LogDirectory directory : online()) {
+      directory.home().truncated().remove(topic, partitions, directory.home().deletions());
+    }
+  }
+
+  private static void delete(LogDirectory directory, TopicPartition partition, Helpers.Job job) {
     try {
       directory.futures().discard(partition);
-      directory.deleteLog(partition);
+      job.run();
     } catch (IOException e) {
       LOG.error("Cannot delete the log of {}: {}", partition, e.getMessage(), e);
     }

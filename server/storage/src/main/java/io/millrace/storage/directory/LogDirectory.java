@@ -605,6 +605,15 @@ public final class LogDirectory implements Closeable {
     home.truncated().remove(partition, home.deletions());
   }
 
+  /// See [LogDirectories#addDeparture].
+  void deleteDepartedLog(TopicPartition partition, boolean keepsEnd) throws IOException {
+    PartitionLog log = logs.get(partition);
+    if (keepsEnd && log != null) {
+      UncommittedEnd.keep(log);
+    }
+    deleteOnlyLog(partition);
+  }
+
   /// Deletes a log that is in another directory now. Its damaged files and truncated records were
   /// not copied, and stay here.
   void deleteMovedLog(TopicPartition partition) throws IOException {

@@ -284,14 +284,26 @@ public final class LogReshaping {
 
   /// See [PartitionLog#keepAside].
   Optional<Path> keepAside(long offset) throws IOException {
+    return keepFrom(offset, Long.MAX_VALUE);
+  }
+
+  /// The same for a log that is not written again. Metadata changes wait for this, so a long end is
+  /// kept as hard links of its whole segments.
+  public Optional<Path> keepBeforeDeletion(long offset) throws IOException {
+    return keepFrom(offset, /* maxCopyBytes= */ 1 << 20);
+  }
+
+  private Optional<Path> keepFrom(long offset, long maxCopyBytes) throws IOException {
     lock.lock();
     try {
       LogSegments segments = guarded.write(LogState::segments);
       int index = offset <= segments.first().baseOffset() ? 0 : segments.indexOf(offset);
       Segment first = segments.get(index);
       int position = offset <= first.baseOffset() ? 0 : lookUps.positionOf(first, offset);
-      return home.truncated()
-          .keep(partition, offset, segments.subList(index, segments.count()), position);
+      List<Segment> end = segments.subList(index, segments.count());
+      return end.stream().mapToLong(Segment::sizeInBytes).sum() - position > maxCopyBytes
+          ? Optional.of(home.truncated().keepWhole(partition, end))
+          : home.truncated().keep(partition, offset, end, position);
     } catch (DamagedBatchException e) {
       home.damages().add(partition, e.segmentOffset());
       throw e;

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /// distinguish that from a leader that has silently lost records, so it destroys nothing.
 ///
 /// Each truncation gets a directory `<topic>-<partition>.<time and a random number>-truncated` with
-/// segment files, which `millrace log dump` and Kafka's tools read. It is removed with its
-/// partition, after the retention time of its topic, or after [#MAX_AGE].
+/// segment files, which `millrace log dump` and Kafka's tools read. It is removed with its topic,
+/// after the retention time of its topic, or after [#MAX_AGE].
 public final class TruncatedRecords {
   private static final Logger LOG = LoggerFactory.getLogger(TruncatedRecords.class);
 
@@ -168,6 +169,18 @@ public final class TruncatedRecords {
   public void remove(TopicPartition partition, Deletions deletions) {
     removeIf(
         name -> LogNames.isDeparting(name, partition, LogNames.TRUNCATED_DIRECTORY), deletions);
+  }
+
+  /// The same for several partitions of a topic.
+  public void remove(String topic, IntPredicate partitions, Deletions deletions) {
+    removeIf(
+        name ->
+            LogNames.departed(name, LogNames.TRUNCATED_DIRECTORY)
+                .filter(each -> partitions.test(each.partition()))
+                .map(each -> new TopicPartition(topic, each.partition()))
+                .filter(each -> LogNames.isDeparting(name, each, LogNames.TRUNCATED_DIRECTORY))
+                .isPresent(),
+        deletions);
   }
 
   /// Removes kept records that are older than the retention time of their log, or than [#MAX_AGE].

@@ -200,6 +200,44 @@ final class LogDirectoriesTest {
   }
 
   @Test
+  void aReplicaThatMovesAwayLeavesItsUncommittedRecordsUntilItsTopicIsDeleted() throws IOException {
+    try (LogDirectories directories = open()) {
+      LogDirectory directory = directories.metadata();
+      PartitionLog log = openLog(directory);
+      Fixture.append(log, Fixture.batch(2, 20, 0));
+      Fixture.append(log, Fixture.batch(2, 20, 1));
+      log.setHighWatermark(() -> 2);
+
+      directories.addDeparture(PARTITION, true);
+      directories.runJobs();
+
+      assertThat(directory.log(PARTITION)).isEmpty();
+      assertThat(directory.truncatedRecords().getFirst().resolve("00000000000000000002.log"))
+          .isNotEmptyFile();
+      directories.removeTruncatedRecords(PARTITION.topic(), _ -> true);
+      assertThat(directory.truncatedRecords()).isEmpty();
+    }
+  }
+
+  @Test
+  void aLongUncommittedEndIsKeptWithoutACopy() throws IOException {
+    try (LogDirectories directories = open()) {
+      PartitionLog log = openLog(directories.metadata());
+      for (int i = 0; i < 12; i++) {
+        Fixture.append(log, Fixture.batch(2, 50_000, i));
+      }
+      log.setHighWatermark(() -> 2);
+      long bytes = log.view().segments().first().sizeInBytes();
+
+      directories.addDeparture(PARTITION, true);
+      directories.runJobs();
+
+      Path kept = directories.metadata().truncatedRecords().getFirst();
+      assertThat(kept.resolve("00000000000000000000.log")).hasSize(bytes);
+    }
+  }
+
+  @Test
   void whatADiskTookWithItIsMadeAnewWhereTheFewestAre() throws IOException {
     try (LogDirectories directories = open()) {
       Uuid a = directories.opened().getFirst().directoryId();

@@ -78,7 +78,9 @@ record Append(
     }
     try {
       partition.log().writeTail();
-      return this;
+      return partition.tryAcknowledgeEarly(result.lastOffset() + 1)
+          ? this
+          : failed(index, ErrorCode.NOT_LEADER_OR_FOLLOWER, null);
     } catch (IOException e) {
       // Every version of Produce has this error, and clients retry after it.
       return failed(index, ErrorCode.NOT_LEADER_OR_FOLLOWER, e.getMessage());

@@ -25,10 +25,10 @@ public record CheckStop(int brokerId) implements Command<List<String>> {
                   return;
                 }
                 int left = partition.isr().size() - 1;
+                int counted = partition.replicas().size() - partition.copies().size();
                 if (left == 0) {
                   offline.add(new TopicPartition(topic.name(), index));
-                } else if (left
-                    < Math.min(rules.of(topic.name()).minIsr(), partition.replicas().size())) {
+                } else if (left < Math.min(rules.of(topic.name()).minIsr(), counted)) {
                   belowMinIsr.add(new TopicPartition(topic.name(), index));
                 }
               });
