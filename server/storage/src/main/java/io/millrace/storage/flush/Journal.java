@@ -48,6 +48,9 @@ public final class Journal {
 
   private static final ByteBuffer ZEROS = WriteBuffers.essential(256 << 10).asReadOnlyBuffer();
 
+  /// A round may have to wait until the disk has written one such piece.
+  private static final int ERASE_PIECE_BYTES = 128 << 10;
+
   /// The maximum size of one write.
   private static final int MAX_FRAME_BYTES = 2 << 20;
 
@@ -102,6 +105,9 @@ public final class Journal {
 
     /// The position up to which the file may hold records, from this pass or an earlier one.
     private long used;
+
+    /// The position up to which the file has been erased since its release.
+    private long erased;
 
     /// Whether a replay would read the file.
     private boolean isLive;
@@ -223,6 +229,7 @@ public final class Journal {
       full.logs.clear();
       current = (current + 1) % FILES;
       halves.get(current).position = 0;
+      halves.get(current).erased = 0;
       firstInCurrent = sequence + 1;
       return logs;
     } finally {
@@ -241,7 +248,9 @@ public final class Journal {
 
   /// Invalidates the other file, durably: in the head, and for a replay without one by erasing its
   /// first frame. All its records must have been forced in their segments.
-  public void releaseOther() throws IOException {
+  ///
+  /// @param isReusedSoon whether the load is going to overwrite the file, so that it is not erased
+  public void releaseOther(boolean isReusedSoon) throws IOException {
     Half half;
     JournalHead known;
     long firstLive;
@@ -255,9 +264,11 @@ public final class Journal {
     }
     known.releaseBefore(firstLive);
     half.zero(0, Math.min(half.used, Disk.DIRECT_BLOCK_BYTES));
-    // Under constant load nothing else would overwrite the end of the pass before.
-    half.erase(half.position, half.used);
-    half.used = half.position;
+    if (isReusedSoon) {
+      // Nothing else would overwrite the end of the pass before.
+      half.erase(half.position, half.used);
+      half.used = half.position;
+    }
     half.file.force();
     lock.lock();
     try {
@@ -282,18 +293,42 @@ public final class Journal {
     }
   }
 
-  /// Overwrites the other file with zeros, after [#releaseOther]. Shrinks it to the size that the
-  /// current file has needed.
+  /// Overwrites the next piece of the other file with zeros, after [#releaseOther]. Returns whether
+  /// more is left.
+  boolean erasePiece() throws IOException {
+    Half half = released();
+    long end = Math.min(half.used, half.size);
+    long to = Math.min(end, half.erased + ERASE_PIECE_BYTES);
+    if (half.erased < to) {
+      half.zero(half.erased, to);
+      half.erased = to;
+      if (to % GROWTH == 0) {
+        half.file.force();
+      }
+    }
+    return to < end;
+  }
+
+  private Half released() {
+    lock.lock();
+    try {
+      if (other().isLive) {
+        throw broken("the file to be erased has records that may not be in their segments");
+      }
+      return other();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Erases all that [#erasePiece] has left, durably. Shrinks the file to the size that the current
+  /// one has needed.
   void eraseOther() throws IOException {
-    Half half;
+    Half half = released();
     long needed;
     lock.lock();
     try {
-      half = other();
       needed = halves.get(current).position + GROWTH + spareBytes;
-      if (half.isLive) {
-        throw broken("the file to be erased has records that may not be in their segments");
-      }
     } finally {
       lock.unlock();
     }
@@ -301,7 +336,7 @@ public final class Journal {
       half.file.truncate(needed);
       half.size = needed;
     }
-    half.erase(0, Math.min(half.used, half.size));
+    half.erase(half.erased, Math.min(half.used, half.size));
     half.file.force();
     half.used = 0;
   }

@@ -4,9 +4,12 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
+import io.millrace.host.StopSignal;
+import io.millrace.host.Tasks;
 import io.millrace.storage.file.Helpers;
 import io.millrace.storage.health.DirectoryHealth;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -24,6 +27,9 @@ final class JournalRecycling {
   /// The time that is planned for forcing one log, which is twice that on a network volume.
   private static final long FORCE_NANOS = 4_000_000;
 
+  /// The pause after each erased piece. A file of the default size is erased within a minute.
+  private static final Duration ERASE_PAUSE = Duration.ofMillis(20);
+
   /// Forces all data of a log in its segments.
   interface Forcing {
     void force(FlushedLog log) throws IOException;
@@ -34,6 +40,8 @@ final class JournalRecycling {
   private final DirectoryHealth health;
   private final Forcing forcing;
   private final Helpers helpers;
+  private final Tasks tasks;
+  private final StopSignal stop;
 
   /// Held for a turn, and while the other file is erased.
   private final ReentrantLock lock = new ReentrantLock();
@@ -44,9 +52,12 @@ final class JournalRecycling {
   @GuardedBy("lock")
   private long turnNanos;
 
-  /// Whether a full file has caused a turn since the last call of [#tryErase].
-  @GuardedBy("lock")
-  private boolean hasFilled;
+  /// Whether a full file has caused a turn since the last call of [#tryErase]. Written under the
+  /// lock.
+  private volatile boolean hasFilled;
+
+  /// Written under the lock.
+  private volatile Tasks.@Nullable Task eraser;
 
   /// The logs that could not be forced, because the disk is full.
   private final Queue<FlushedLog> stalled = new ConcurrentLinkedQueue<>();
@@ -56,6 +67,8 @@ final class JournalRecycling {
   JournalRecycling(Journal journal, Host host, DirectoryHealth health, Forcing forcing) {
     this.clock = host.clock();
     this.turnNanos = clock.nanos();
+    this.tasks = host.tasks();
+    this.stop = new StopSignal(clock);
     this.journal = journal;
     this.health = health;
     this.forcing = forcing;
@@ -122,7 +135,7 @@ final class JournalRecycling {
     if (left.decrementAndGet() == 0) {
       health.failure().throwIfHappened();
       try {
-        journal.releaseOther();
+        journal.releaseOther(hasFilled);
         isOtherReleased = true;
       } catch (DiskFullException e) {
         // A copy-on-write file system needs space even to overwrite. This is retried.
@@ -153,23 +166,60 @@ final class JournalRecycling {
   boolean tryErase() throws IOException {
     lock.lock();
     try {
-      if (hasFilled || !journal.isUsed()) {
-        hasFilled = false;
-        return true;
+      if (!hasFilled && journal.isUsed()) {
+        if (!isOtherReleased) {
+          return false;
+        }
+        health.failure().throwIfHappened();
+        journal.eraseOther();
+        turn();
       }
-      if (!isOtherReleased) {
-        return false;
+      hasFilled = false;
+      Tasks.Task last = eraser;
+      if (journal.isUsed() && (last == null || last.isDone())) {
+        eraser = tasks.startDedicated("journal-eraser", this::eraseSlowly);
       }
-      health.failure().throwIfHappened();
-      journal.eraseOther();
-      turn();
       return true;
     } finally {
       lock.unlock();
     }
   }
 
+  /// Does the work of the next [#tryErase] ahead. Zeros at the full speed of the disk would delay
+  /// every acknowledgement for seconds.
+  private void eraseSlowly() throws InterruptedException {
+    try {
+      boolean hasMore = true;
+      while (hasMore && !stop.await(ERASE_PAUSE)) {
+        hasMore = erasePiece();
+      }
+    } catch (DiskFullException e) {
+      var _ = health.reserve().refuse(e);
+    } catch (IOException e) {
+      health.failure().happen(e);
+    }
+  }
+
+  /// Returns whether to continue.
+  private boolean erasePiece() throws IOException {
+    lock.lock();
+    try {
+      if (hasFilled || health.failure().hasHappened()) {
+        return false;
+      }
+      boolean isSettling = settling != null && !settling.isDone();
+      return isOtherReleased ? journal.erasePiece() : isSettling;
+    } finally {
+      lock.unlock();
+    }
+  }
+
   void stop() throws IOException {
+    stop.give();
+    Tasks.Task last = eraser;
+    if (last != null) {
+      last.joinOnClose();
+    }
     helpers.stop();
   }
 }
