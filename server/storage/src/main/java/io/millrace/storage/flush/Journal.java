@@ -49,7 +49,10 @@ public final class Journal {
   private static final ByteBuffer ZEROS = WriteBuffers.essential(256 << 10).asReadOnlyBuffer();
 
   /// A round may have to wait until the disk has written one such piece.
-  private static final int ERASE_PIECE_BYTES = 128 << 10;
+  private static final int MIN_ERASE_BYTES = 128 << 10;
+
+  /// Bounds the time that erasing a large file takes.
+  private static final int MAX_ERASE_PIECES = 1024;
 
   /// The maximum size of one write.
   private static final int MAX_FRAME_BYTES = 2 << 20;
@@ -293,20 +296,42 @@ public final class Journal {
     }
   }
 
-  /// Overwrites the next piece of the other file with zeros, after [#releaseOther]. Returns whether
-  /// more is left.
-  boolean erasePiece() throws IOException {
+  /// Shrinks the other file to the size that the current one has needed, after [#releaseOther].
+  void shrinkOther() throws IOException {
     Half half = released();
-    long end = Math.min(half.used, half.size);
-    long to = Math.min(end, half.erased + ERASE_PIECE_BYTES);
-    if (half.erased < to) {
-      half.zero(half.erased, to);
-      half.erased = to;
-      if (to % GROWTH == 0) {
-        half.file.force();
-      }
+    long needed;
+    lock.lock();
+    try {
+      needed = halves.get(current).position + GROWTH + spareBytes;
+    } finally {
+      lock.unlock();
     }
-    return to < end;
+    if (half.size > needed) {
+      half.file.truncate(needed);
+      half.size = needed;
+      half.used = Math.min(half.used, needed);
+      half.file.force();
+    }
+  }
+
+  boolean isOtherErased() {
+    return released().used == 0;
+  }
+
+  /// Overwrites the next piece of the other file with zeros, after [#releaseOther].
+  void erasePiece() throws IOException {
+    Half half = released();
+    long from = half.erased;
+    int piece = Math.max(MIN_ERASE_BYTES, wholeBlocks(fileBytes / MAX_ERASE_PIECES));
+    long to = Math.min(half.used, from + piece);
+    half.zero(from, to);
+    half.erased = to;
+    if (to == half.used || to / GROWTH > from / GROWTH) {
+      half.file.force();
+    }
+    if (to == half.used) {
+      half.used = 0;
+    }
   }
 
   private Half released() {
@@ -319,26 +344,6 @@ public final class Journal {
     } finally {
       lock.unlock();
     }
-  }
-
-  /// Erases all that [#erasePiece] has left, durably. Shrinks the file to the size that the current
-  /// one has needed.
-  void eraseOther() throws IOException {
-    Half half = released();
-    long needed;
-    lock.lock();
-    try {
-      needed = halves.get(current).position + GROWTH + spareBytes;
-    } finally {
-      lock.unlock();
-    }
-    if (half.size > needed) {
-      half.file.truncate(needed);
-      half.size = needed;
-    }
-    half.erase(half.erased, Math.min(half.used, half.size));
-    half.file.force();
-    half.used = 0;
   }
 
   /// Makes a round durable, except for the flushes that it marks as dropped. Throws a

@@ -27,8 +27,8 @@ final class JournalRecycling {
   /// The time that is planned for forcing one log, which is twice that on a network volume.
   private static final long FORCE_NANOS = 4_000_000;
 
-  /// The pause after each erased piece. A file of the default size is erased within a minute.
-  private static final Duration ERASE_PAUSE = Duration.ofMillis(20);
+  /// The pause after each erased piece. A full file takes about 20 s.
+  private static final Duration ERASE_PAUSE = Duration.ofMillis(15);
 
   /// Forces all data of a log in its segments.
   interface Forcing {
@@ -166,27 +166,28 @@ final class JournalRecycling {
   boolean tryErase() throws IOException {
     lock.lock();
     try {
-      if (!hasFilled && journal.isUsed()) {
-        if (!isOtherReleased) {
-          return false;
-        }
-        health.failure().throwIfHappened();
-        journal.eraseOther();
+      if (hasFilled || !journal.isUsed()) {
+        hasFilled = false;
+        return true;
+      }
+      Tasks.Task last = eraser;
+      if (!isOtherReleased || (last != null && !last.isDone())) {
+        return false;
+      }
+      health.failure().throwIfHappened();
+      journal.shrinkOther();
+      boolean isErased = journal.isOtherErased();
+      if (isErased) {
         turn();
       }
-      hasFilled = false;
-      Tasks.Task last = eraser;
-      if (journal.isUsed() && (last == null || last.isDone())) {
-        eraser = tasks.startDedicated("journal-eraser", this::eraseSlowly);
-      }
-      return true;
+      eraser = tasks.startDedicated("journal-eraser", this::eraseSlowly);
+      return isErased;
     } finally {
       lock.unlock();
     }
   }
 
-  /// Does the work of the next [#tryErase] ahead. Zeros at the full speed of the disk would delay
-  /// every acknowledgement for seconds.
+  /// Zeros at the full speed of the disk would delay every acknowledgement for seconds.
   private void eraseSlowly() throws InterruptedException {
     try {
       boolean hasMore = true;
@@ -208,7 +209,11 @@ final class JournalRecycling {
         return false;
       }
       boolean isSettling = settling != null && !settling.isDone();
-      return isOtherReleased ? journal.erasePiece() : isSettling;
+      if (!isOtherReleased) {
+        return isSettling;
+      }
+      journal.erasePiece();
+      return !journal.isOtherErased();
     } finally {
       lock.unlock();
     }

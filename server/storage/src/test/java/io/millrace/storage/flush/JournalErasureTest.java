@@ -78,8 +78,8 @@ final class JournalErasureTest {
     append(log, RECORDS);
     host.clock().sleep(Duration.ofNanos(firstTurn.remainingNanos(host.clock().nanos())));
     for (int steps = 0; usedBlocks() > RECORDS - 10; steps++) {
-      host.clock().sleep(Duration.ofMillis(20));
-      assertThat(steps).isLessThan(200);
+      host.clock().sleep(Duration.ofMillis(15));
+      assertThat(steps).isLessThan(300);
     }
     assertThat(usedBlocks()).isGreaterThan(RECORDS / 2);
     return log;
