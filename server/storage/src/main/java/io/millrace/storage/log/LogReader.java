@@ -168,15 +168,15 @@ public final class LogReader {
               });
       if (stop == start) {
         throw new DamagedBatchException(segment, start);
+      } else if (stop == from) {
+        // Only a scan of the valid batches tells their end offset, at which a stream continues.
+        return validFrom(start, segment, file, offset, start, range, recentFrom);
       } else if (!isCompacted[0]) {
         segment.verified().add(from, stop, nowNanos);
       }
       return stop >= Math.min(end, recentFrom)
           ? new Cut(range.size(), range.endOffset(), isSparse[0])
-          : new Cut(
-              stop - start,
-              stop == from ? range.endOffset() : scanner.expectedOffset(),
-              isSparse[0]);
+          : new Cut(stop - start, scanner.expectedOffset(), isSparse[0]);
     } finally {
       buffers.releaseStaging(memory);
     }
