@@ -38,8 +38,8 @@ public final class FetchSessions {
   /// Fetches of fewer partitions take no more heap than their connections may.
   private static final int WIDE_PARTITIONS = 64;
 
-  /// Streams have further slots, so that consumers cannot slow replication down.
-  private static final int STREAM_SLOTS = 256;
+  /// Followers have further slots, so that consumers cannot slow replication down.
+  private static final int FOLLOWER_SLOTS = 256;
 
   private final long maxBytes;
   private final Host host;
@@ -142,7 +142,7 @@ public final class FetchSessions {
     long now = host.clock().nanos();
     lock.lock();
     try {
-      long maxSlots = (long) maxSessions + (reader.isStream() ? STREAM_SLOTS : 0);
+      long maxSlots = (long) maxSessions + (reader.isReplica() ? FOLLOWER_SLOTS : 0);
       if ((slots.size() >= maxSlots && !evictIdle(now)) || !evictToFit(bytes, reader, now)) {
         return temporary(byTopicId, reader);
       }

@@ -78,6 +78,7 @@ final class LeaderFetcher {
   private int failures;
 
   private Deadline mayFlushFrom;
+  private Deadline idleFrom;
 
   LeaderFetcher(
       int leader,
@@ -101,6 +102,7 @@ final class LeaderFetcher {
               wake();
             });
     this.mayFlushFrom = clock.deadlineIn(Duration.ZERO);
+    this.idleFrom = mayFlushFrom;
   }
 
   void add(FollowedPartition partition) {
@@ -240,11 +242,14 @@ final class LeaderFetcher {
     do {
       response = open.receive(clock.deadlineIn(options.maxWait().plus(GRACE)));
       ErrorCode error = ErrorCode.forCode(response.errorCode());
-      if (error != ErrorCode.NONE) {
+      if (error == ErrorCode.FETCH_SESSION_ID_NOT_FOUND
+          || error == ErrorCode.INVALID_FETCH_SESSION_EPOCH) {
         LOG.debug("Broker {} ends the fetch session: {}", leader, error);
         disconnect();
         stop.await(FIRST_BACKOFF);
         return;
+      } else if (error != ErrorCode.NONE) {
+        throw new IOException("it refuses the fetch with " + error);
       }
       failures = 0;
       if (!take(response, open) || open.isExpiring()) {
@@ -252,6 +257,27 @@ final class LeaderFetcher {
         return;
       }
     } while (response.appliedEpoch() >= 0);
+    if (response.sessionId() == FetchSession.NO_SESSION) {
+      pauseIfIdle(response);
+    }
+  }
+
+  /// Without a session the leader takes every high watermark for news, and never waits.
+  private void pauseIfIdle(FetchResponse response) throws InterruptedException {
+    if (!hasOnlyOffsets(response)) {
+      idleFrom = clock.deadlineIn(FIRST_BACKOFF);
+    } else if (clock.isPast(idleFrom)) {
+      stop.await(FIRST_BACKOFF);
+    }
+  }
+
+  private static boolean hasOnlyOffsets(FetchResponse response) {
+    return response.responses().stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .allMatch(
+            each ->
+                each.errorCode() == ErrorCode.NONE.code()
+                    && (each.records() == null || each.records().sizeInBytes() == 0));
   }
 
   /// Appends and flushes the records of a response. Returns false if the session has to end.

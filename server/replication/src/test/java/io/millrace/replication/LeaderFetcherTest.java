@@ -42,8 +42,42 @@ final class LeaderFetcherTest {
     }
   }
 
-  /// Fetches two partitions that are not in sync. The second one is throttled.
+  /// Sends the same response to every fetch, after a millisecond.
+  private final class HastyLeader extends EarlierLeader {
+    private final ErrorCode error;
+
+    HastyLeader(ErrorCode error) {
+      this.error = error;
+    }
+
+    @Override
+    FetchResponse fetch(FetchRequest request) throws InterruptedException {
+      requests.add(request);
+      logs.host.clock().sleep(Duration.ofMillis(1));
+      return FetchResponse.builder().errorCode(error.code()).build();
+    }
+  }
+
+  @Test
+  void aRefusedFetchIsRetriedLessAndLessOften() {
+    fetch(_ -> new HastyLeader(ErrorCode.CLUSTER_AUTHORIZATION_FAILED), Duration.ofSeconds(5));
+
+    assertThat(requests).hasSizeBetween(5, 20);
+  }
+
+  @Test
+  void anIdleFollowerWithoutASessionPauses() {
+    fetch(_ -> new HastyLeader(ErrorCode.NONE), Duration.ofSeconds(1));
+
+    assertThat(requests).hasSizeBetween(10, 51);
+  }
+
   private void fetchForAWhile() {
+    fetch(_ -> new LateLeader(), Duration.ofMillis(100));
+  }
+
+  /// Fetches two partitions that are not in sync. The second one is throttled.
+  private void fetch(LeaderConnections leader, Duration time) {
     var options =
         new FetcherOptions(
             0, () -> 1, Duration.ofMillis(500), 1, 1 << 20, 1 << 20, Duration.ofSeconds(1), true);
@@ -54,7 +88,7 @@ final class LeaderFetcherTest {
           Clock clock = logs.host.clock();
           var throttles =
               new FollowerThrottles(new ReplicationThrottle(clock), new ReplicationThrottle(clock));
-          var fetcher = new LeaderFetcher(1, clock, _ -> new LateLeader(), options, throttles);
+          var fetcher = new LeaderFetcher(1, clock, leader, options, throttles);
           throttles.balancing().limitTo(1);
           for (int i = 0; i < 2; i++) {
             var replica = new Replica(logs.log(i, Durability.FSYNC));
@@ -62,7 +96,7 @@ final class LeaderFetcherTest {
             fetcher.add(new FollowedPartition(replica, registration));
           }
           logs.host.tasks().start("fetcher", fetcher::run);
-          clock.sleep(Duration.ofMillis(100));
+          clock.sleep(time);
         });
   }
 

@@ -146,7 +146,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
               new FetchStream(
                   sessions,
                   session,
-                  limits(request, context, true),
+                  limits(request, context, true, 1),
                   Duration.ofMillis(Math.clamp(request.maxWaitMs(), 1, MAX_WAIT_MS)),
                   clock));
     }
@@ -175,12 +175,13 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
         : data;
   }
 
-  private FetchLimits limits(FetchRequest request, RequestContext context, boolean onlyChanged) {
+  private FetchLimits limits(
+      FetchRequest request, RequestContext context, boolean onlyChanged, int leastMinBytes) {
     int mayHold =
         Math.clamp(request.maxBytes(), 0, Math.min(maxBytes, context.usage().maxFetchBytes()));
     return new FetchLimits(
         IsolationLevel.forId(request.isolationLevel()),
-        Math.clamp(request.minBytes(), 0, Math.max(1, mayHold)),
+        Math.clamp(request.minBytes(), leastMinBytes, Math.max(1, mayHold)),
         mayHold,
         onlyChanged,
         context.version() >= FIRST_VERSION_WITH_EMPTY_BATCH);
@@ -189,7 +190,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
   private Reply fetch(
       FetchSession session, FetchRequest request, RequestContext context, boolean incremental) {
     Usage usage = context.usage();
-    FetchLimits limits = limits(request, context, incremental);
+    FetchLimits limits = limits(request, context, incremental, 0);
     int waitMs = Math.clamp(request.maxWaitMs(), 0, MAX_WAIT_MS);
     boolean hasNothingToWaitFor = session.size() == 0;
     Optional<List<FetchedPartition>> answer = session.poll(limits);

@@ -19,6 +19,9 @@ final class FetchStream implements Reply.Answer {
   /// Followers send a request far more often. Each is authenticated and authorized again.
   private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
 
+  /// Nobody asks for the next response, so an idle stream with a short wait would flood the link.
+  private static final Duration MIN_IDLE_WAIT = Duration.ofMillis(100);
+
   private final FetchSessions sessions;
   private final FetchSession session;
   private final FetchLimits limits;
@@ -47,6 +50,11 @@ final class FetchStream implements Reply.Answer {
   @Override
   public ApiMessage await() throws InterruptedException {
     List<FetchedPartition> fetched = session.await(limits, clock.deadlineIn(maxWait), () -> false);
+    if (fetched.isEmpty() && maxWait.compareTo(MIN_IDLE_WAIT) < 0) {
+      var anyRecord =
+          new FetchLimits(limits.isolation(), 1, limits.maxBytes(), true, limits.takesEmptyBatch());
+      fetched = session.await(anyRecord, clock.deadlineIn(MIN_IDLE_WAIT), () -> false);
+    }
     int epoch = session.resultEpoch();
     if (epoch != lastEpoch) {
       lastEpoch = epoch;
