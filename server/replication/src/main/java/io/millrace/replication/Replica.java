@@ -71,7 +71,15 @@ public final class Replica {
 
   /// Whether this replica has acknowledged records that no other one may have.
   public boolean hasAcknowledgedUncommitted() {
-    return Math.min(acknowledgedEnd.get(), log.logEndOffset()) > highWatermark;
+    return acknowledgedEnd.get() > highWatermark;
+  }
+
+  /// Returns this replica with its log in another directory. It has no role meanwhile.
+  public Replica movedTo(PartitionLog moved) {
+    Replica next = new Replica(moved);
+    next.throttle(throttled);
+    next.noteAcknowledged(acknowledgedEnd.get());
+    return next;
   }
 
   public void throttle(Throttled roles) {
@@ -133,6 +141,7 @@ public final class Replica {
     log.truncateTo(offset);
     // The log ends earlier if `offset` is inside a batch, or after a gap.
     highWatermark = Math.min(highWatermark, log.logEndOffset());
+    acknowledgedEnd.accumulateAndGet(log.logEndOffset(), Math::min);
   }
 
   /// Deletes all records and continues the log at `offset`. All records below it are committed.
@@ -149,6 +158,7 @@ public final class Replica {
       highWatermark = offset;
     }
     log.restartAt(offset, producers);
+    acknowledgedEnd.set(0);
     highWatermark = offset;
   }
 

@@ -545,9 +545,7 @@ public final class LocalPartitions implements ImageListener {
         moved.get().updateConfig(log.config());
         log = moved.get();
         attach(log);
-        Replica next = new Replica(log);
-        next.throttle(replica.throttled());
-        hosted.put(name, next);
+        hosted.put(name, replica.movedTo(log));
       }
     }
     LogDirectory home = storage.directories().directoryOf(log);

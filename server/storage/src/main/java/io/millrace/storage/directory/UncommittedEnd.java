@@ -15,6 +15,7 @@ final class UncommittedEnd {
     long from = log.view().committedOffset();
     String outcome;
     try {
+      log.flush(); // Hard links are only as durable as the segments.
       outcome =
           log.reshaping().keepBeforeDeletion(from).map(at -> "They are kept in " + at).orElse("");
     } catch (IOException e) {
