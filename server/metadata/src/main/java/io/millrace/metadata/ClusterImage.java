@@ -70,6 +70,16 @@ public record ClusterImage(
     return records;
   }
 
+  /// Whether no record between the two images has touched a topic, a broker or a setting. The
+  /// offset cannot tell that, because the stamps of busy directories raise it several times a
+  /// second.
+  @SuppressWarnings("ReferenceEquality") // unchanged parts of an image are the same objects
+  public boolean hasSameLayoutAs(ClusterImage other) {
+    return topics == other.topics
+        && nodes.brokers() == other.nodes.brokers()
+        && settings == other.settings;
+  }
+
   /// This image with another catalog of the store.
   public ClusterImage withArchive(Archive other) {
     return new ClusterImage(

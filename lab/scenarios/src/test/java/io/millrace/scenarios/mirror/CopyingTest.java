@@ -66,6 +66,23 @@ final class CopyingTest extends TwoSites {
   }
 
   @Test
+  void partitionsThatFetchesRarelyLookAtAreCopiedAndShowNoLag() {
+    start(new MirrorSite(simulation, "east", 1), new MirrorSite(simulation, "west", 1));
+    east.create("wide", 20);
+    mirror();
+    east.run(
+        client -> {
+          for (int i = 0; i < 200; i++) {
+            client.topic("wide").send(i % 5 == 0 ? "key" + i : "hot", "value" + i);
+          }
+        });
+    assertThat(west.status("a").lagMs()).isBetween(0L, 1_000L);
+    west.awaitCopied();
+
+    assertThat(west.records("wide")).hasSize(200).hasSameElementsAs(east.records("wide"));
+  }
+
+  @Test
   void newTopicsPartitionsAndSettingsFollow() {
     start(
         new MirrorSite(simulation, "east", 1, "log.retention.ms", "-1"),

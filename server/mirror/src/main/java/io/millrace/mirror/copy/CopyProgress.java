@@ -50,6 +50,11 @@ final class CopyProgress {
       target = sourceEnd;
       targetNanos = now;
     }
+    endExpectation(askedNanos);
+  }
+
+  /// Notes that a fetch that began at `askedNanos` has shown all that was forwarded before.
+  void endExpectation(long askedNanos) {
     if (forwarding == 0 && askedNanos - forwardedNanos > 0) {
       expectedOffsets = 0; // The rest were duplicates, or have failed.
     }

@@ -11,6 +11,8 @@ import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
 import io.millrace.replication.PartitionKey;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ final class CopySession {
       PartitionCopy copy, Uuid sourceId, PartitionCopy.Position position, int sourceEpoch) {}
 
   private Map<PartitionKey, Asked> told = new LinkedHashMap<>();
+  private final Map<PartitionCopy, PartitionKey> keys = new HashMap<>();
   private short version;
   private int id;
   private int epoch;
@@ -40,8 +43,10 @@ final class CopySession {
     List<Asked> changed = new ArrayList<>();
     boolean isFull = epoch == 0 || newVersion != version;
     version = newVersion;
+    keys.clear();
     for (Asked each : partitions) {
-      PartitionKey key = key(each.copy.name().topic(), each.sourceId, each.copy.name().partition());
+      PartitionKey key = key(each);
+      keys.put(each.copy, key);
       now.put(key, each);
       Asked before = told.remove(key);
       // A new leadership here needs the source's offsets, which a session sends only once.
@@ -50,20 +55,58 @@ final class CopySession {
         changed.add(each);
       }
     }
-    var request =
-        FetchRequest.builder()
-            .maxWaitMs(maxWaitMs)
-            .minBytes(1)
-            .maxBytes(MAX_BYTES)
-            .emptyBatches(version >= FIRST_VERSION_WITH_DIVERGENCE ? 1 : -1);
-    if (isFull) {
-      epoch = 0;
-      request.topics(topics(partitions));
-    } else {
-      request.topics(topics(changed)).forgottenTopicsData(forgotten());
-    }
+    epoch = isFull ? 0 : epoch;
+    FetchRequest request =
+        isFull ? build(partitions, List.of(), maxWaitMs) : build(changed, told.keySet(), maxWaitMs);
     told = now;
-    return request.sessionId(id).sessionEpoch(epoch).build();
+    return request;
+  }
+
+  /// Whether the source keeps partitions in a session, so that [#update] is possible.
+  boolean isOpen() {
+    return epoch > 0 && !told.isEmpty();
+  }
+
+  short version() {
+    return version;
+  }
+
+  /// Like [#request], but leaves all other partitions of the session as they are.
+  FetchRequest update(List<Asked> partitions, Collection<PartitionCopy> leftOut, int maxWaitMs) {
+    List<PartitionKey> forgotten = new ArrayList<>();
+    for (PartitionCopy copy : leftOut) {
+      PartitionKey key = keys.remove(copy);
+      if (key != null) {
+        told.remove(key);
+        forgotten.add(key);
+      }
+    }
+    List<Asked> changed = new ArrayList<>();
+    for (Asked each : partitions) {
+      PartitionKey key = key(each);
+      keys.put(each.copy, key);
+      if (!each.equals(told.put(key, each))) {
+        changed.add(each);
+      }
+    }
+    return build(changed, forgotten, maxWaitMs);
+  }
+
+  private FetchRequest build(List<Asked> named, Collection<PartitionKey> gone, int maxWaitMs) {
+    return FetchRequest.builder()
+        .maxWaitMs(maxWaitMs)
+        .minBytes(1)
+        .maxBytes(MAX_BYTES)
+        .emptyBatches(version >= FIRST_VERSION_WITH_DIVERGENCE ? 1 : -1)
+        .topics(topics(named))
+        .forgottenTopicsData(forgotten(gone))
+        .sessionId(id)
+        .sessionEpoch(epoch)
+        .build();
+  }
+
+  private PartitionKey key(Asked asked) {
+    return key(asked.copy.name().topic(), asked.sourceId, asked.copy.name().partition());
   }
 
   private PartitionKey key(String topic, Uuid topicId, int index) {
@@ -101,8 +144,8 @@ final class CopySession {
         .build();
   }
 
-  private List<ForgottenTopic> forgotten() {
-    return told.keySet().stream()
+  private static List<ForgottenTopic> forgotten(Collection<PartitionKey> gone) {
+    return gone.stream()
         .map(
             key ->
                 ForgottenTopic.builder()

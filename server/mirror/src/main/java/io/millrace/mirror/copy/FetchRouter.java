@@ -3,6 +3,7 @@ package io.millrace.mirror.copy;
 import io.millrace.host.Backoff;
 import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.mirror.remote.ClusterView;
 import io.millrace.mirror.remote.Source;
 import io.millrace.mirror.state.MirrorServices;
@@ -32,7 +33,8 @@ public final class FetchRouter {
   private final Map<Integer, SourceFetcher> fetchers = new TreeMap<>();
   private final List<Tasks.Task> tasks = new ArrayList<>();
   private final AtomicBoolean isStale = new AtomicBoolean();
-  private long routedOffset = -1;
+  private ClusterImage routed = ClusterImage.EMPTY;
+  private long routedAdditions;
   private Deadline due = Deadline.NEVER;
 
   public FetchRouter(MirrorServices services, String mirror, Copies copies) {
@@ -67,12 +69,14 @@ public final class FetchRouter {
   }
 
   private void routeIfDue() throws IOException {
-    long offset = services.broker().metadata().inForce().offset();
+    ClusterImage image = services.broker().metadata().inForce();
+    long additions = copies.additions();
     boolean refreshes = isStale.getAndSet(false) || services.clock().isPast(due);
-    if (!refreshes && offset == routedOffset) {
+    if (!refreshes && image.hasSameLayoutAs(routed) && additions == routedAdditions) {
       return;
     }
-    routedOffset = offset;
+    routed = image;
+    routedAdditions = additions;
     if (refreshes || due.isNever()) {
       due = services.clock().deadlineIn(METADATA_AGE);
     }

@@ -371,6 +371,17 @@ public final class PartitionCopy {
     }
   }
 
+  /// Catches up on a fetch that had no news of this partition, before later news are taken. A
+  /// failed forward would otherwise explain a direct write.
+  void noteEarlierFetch(long askedNanos) {
+    lock.lock();
+    try {
+      progress.endExpectation(askedNanos);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Notes that a fetch has ended. Returns the source's end if compaction there may be why the copy
   /// does not reach it, otherwise -1.
   long noteStall(long now) {

@@ -5,11 +5,13 @@ import io.millrace.host.Backoff;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.StopSignal;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.remote.LogQueries;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.FetchResponse.FetchableTopicResponse;
 import io.millrace.protocol.message.FetchResponse.PartitionData;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +48,7 @@ final class SourceFetcher {
   private final Runnable onStaleMetadata;
   private final StopSignal stop;
   private final CopySession session = new CopySession();
+  private final DuePartitions<Assigned> due = new DuePartitions<>();
   private final DeferredFlushes flushes = new DeferredFlushes();
   private final Map<PartitionCopy, Retry> retries = new HashMap<>();
 
@@ -59,8 +63,23 @@ final class SourceFetcher {
   private volatile @Nullable ApiConnection connection;
   private int fetches;
 
+  /// The last fetch whose response was current, and when it began.
+  private @Nullable Round lastRound;
+
+  private long lastAskedNanos;
+
+  /// Whether the last round has sent no request, so that the session lacks its changes.
+  private boolean isSessionBehind;
+
   /// A partition, and the epoch of its leader at the source.
   record Assigned(PartitionCopy copy, int sourceEpoch) {}
+
+  /// The partitions that one fetch has looked at.
+  private record Round(List<CopySession.Asked> asked, Set<PartitionCopy> leftOut) {
+    boolean lacksTopicIds() {
+      return asked.stream().anyMatch(each -> each.sourceId().isZero());
+    }
+  }
 
   private record Retry(Backoff backoff, Deadline due) {}
 
@@ -123,26 +142,44 @@ final class SourceFetcher {
     short version =
         open.versions(deadline).newest(ApiKey.FETCH, CopySession.FIRST_VERSION_WITH_IDS);
     List<Assigned> all = assigned;
-    List<CopySession.Asked> asked = ready(all, version);
-    int waitMs = asked.size() + retries.size() < all.size() ? SHORT_WAIT_MS : MAX_WAIT_MS;
-    if (asked.isEmpty()) {
+    ClusterImage image = services.image();
+    boolean isFull =
+        isSessionBehind || !session.isOpen() || due.areAllDue(all, image, clock.nanos());
+    if (isFull) {
+      forgetEnded();
+    }
+    Round round = look(isFull ? due.takeAll(all, image, clock.nanos()) : due.takeActive(), version);
+    if (round.lacksTopicIds()) {
+      version = (short) Math.min(version, CopySession.FIRST_VERSION_WITH_IDS - 1);
+    }
+    isSessionBehind =
+        round.leftOut.size() == all.size() || (!isFull && version < session.version());
+    if (isSessionBehind) {
       stop.await(Duration.ofMillis(retries.isEmpty() ? SHORT_WAIT_MS : MAX_WAIT_MS));
       return;
     }
-    if (asked.stream().anyMatch(each -> each.sourceId().isZero())) {
-      version = (short) Math.min(version, CopySession.FIRST_VERSION_WITH_IDS - 1);
-    }
+    int waitMs = round.leftOut.size() > retries.size() ? SHORT_WAIT_MS : MAX_WAIT_MS;
     // Without a session, the first partitions could fill every response.
-    Collections.rotate(asked, fetches++);
+    Collections.rotate(round.asked, fetches++);
+    FetchRequest request =
+        isFull
+            ? session.request(round.asked, version, waitMs)
+            : session.update(round.asked, round.leftOut, waitMs);
     long askedNanos = clock.nanos();
-    var response =
-        (FetchResponse)
-            open.call(ApiKey.FETCH, version, session.request(asked, version, waitMs), deadline);
+    settle(
+        (FetchResponse) open.call(ApiKey.FETCH, session.version(), request, deadline),
+        round,
+        askedNanos);
+  }
+
+  private void settle(FetchResponse response, Round round, long askedNanos)
+      throws IOException, InterruptedException {
     if (!session.accept(response)) {
       throw new IOException(
           "the source has ended the fetch session: " + ErrorCode.forCode(response.errorCode()));
     }
-    Set<PartitionCopy> failed = takeAll(response);
+    Set<CopySession.Asked> asked = new LinkedHashSet<>(round.asked);
+    Set<PartitionCopy> failed = takeAll(response, asked);
     long now = clock.nanos();
     // A throttled response is empty, whatever the source has.
     boolean isCurrent = response.throttleTimeMs() == 0 || !response.responses().isEmpty();
@@ -153,6 +190,15 @@ final class SourceFetcher {
         Optional.ofNullable(retries.remove(each.copy()))
             .ifPresent(retry -> retry.backoff.succeed());
       }
+      if (!isCurrent
+          || retries.containsKey(each.copy())
+          || !each.position().equals(each.copy().position())) {
+        due.markActive(new Assigned(each.copy(), each.sourceEpoch()));
+      }
+    }
+    if (isCurrent) {
+      lastRound = round;
+      lastAskedNanos = askedNanos;
     }
     if (response.throttleTimeMs() > 0) {
       stop.await(Duration.ofMillis(response.throttleTimeMs()));
@@ -172,29 +218,44 @@ final class SourceFetcher {
     }
   }
 
-  private List<CopySession.Asked> ready(List<Assigned> all, short version)
-      throws InterruptedException {
+  private void forgetEnded() {
     retries.keySet().removeIf(copy -> copy.copying() == null);
     seen.removeIf(copy -> copy.copying() == null);
     compared.keySet().retainAll(seen);
-    List<CopySession.Asked> ready = new ArrayList<>(all.size());
-    for (Assigned each : all) {
-      MirroredTopicRecord topic = each.copy.copying();
-      Retry retry = retries.get(each.copy);
-      if (topic != null && (retry == null || clock.isPast(retry.due)) && !each.copy.isAhead()) {
-        if (seen.add(each.copy)) {
-          each.copy.doubt();
-        }
-        var asked =
-            new CopySession.Asked(
-                each.copy, topic.sourceId(), each.copy.position(), each.sourceEpoch);
-        if (version >= CopySession.FIRST_VERSION_WITH_DIVERGENCE
-            || attempt(each.copy, () -> compare(asked))) {
-          ready.add(asked);
-        }
+  }
+
+  private Round look(List<Assigned> partitions, short version) throws InterruptedException {
+    Round round = new Round(new ArrayList<>(partitions.size()), new LinkedHashSet<>());
+    for (Assigned each : partitions) {
+      CopySession.Asked asked = prepare(each, version);
+      if (asked != null) {
+        round.asked.add(asked);
+      } else {
+        round.leftOut.add(each.copy);
+        due.markActive(each);
       }
     }
-    return ready;
+    return round;
+  }
+
+  /// Returns null if the partition has to wait.
+  private CopySession.@Nullable Asked prepare(Assigned each, short version)
+      throws InterruptedException {
+    MirroredTopicRecord topic = each.copy.copying();
+    Retry retry = retries.get(each.copy);
+    if (topic == null || (retry != null && !clock.isPast(retry.due)) || each.copy.isAhead()) {
+      return null;
+    }
+    if (seen.add(each.copy)) {
+      compared.remove(each.copy);
+      each.copy.doubt();
+    }
+    var asked =
+        new CopySession.Asked(each.copy, topic.sourceId(), each.copy.position(), each.sourceEpoch);
+    return version >= CopySession.FIRST_VERSION_WITH_DIVERGENCE
+            || attempt(each.copy, () -> compare(asked))
+        ? asked
+        : null;
   }
 
   private void compare(CopySession.Asked asked)
@@ -205,15 +266,25 @@ final class SourceFetcher {
     }
   }
 
-  /// Returns the partitions that have made no progress.
-  private Set<PartitionCopy> takeAll(FetchResponse response) throws InterruptedException {
+  /// Adds the partitions of a response to `fetched`. Returns those that have made no progress.
+  private Set<PartitionCopy> takeAll(FetchResponse response, Set<CopySession.Asked> fetched)
+      throws InterruptedException {
     Set<PartitionCopy> failed = new HashSet<>();
     try {
       for (FetchableTopicResponse topic : response.responses()) {
         for (PartitionData data : topic.partitions()) {
           CopySession.Asked asked = session.find(topic, data);
-          if (asked != null
-              && (!attempt(asked.copy(), () -> take(asked, data)) || isDiscontinuous(data))) {
+          if (asked == null) {
+            continue;
+          }
+          if (lastRound != null
+              && !lastRound.leftOut.contains(asked.copy())
+              && !retries.containsKey(asked.copy())) {
+            asked.copy().noteEarlierFetch(lastAskedNanos);
+          }
+          fetched.add(asked);
+          due.markActive(new Assigned(asked.copy(), asked.sourceEpoch()));
+          if (!attempt(asked.copy(), () -> take(asked, data)) || isDiscontinuous(data)) {
             failed.add(asked.copy());
           }
         }

@@ -1,6 +1,7 @@
 package io.millrace.mirror.remote;
 
 import io.millrace.broker.BrokerServices;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.MetadataResponse;
@@ -12,7 +13,7 @@ public final class LocalBrokers implements Brokers {
   private final BrokerServices broker;
   private volatile @Nullable Seen seen;
 
-  private record Seen(long offset, ClusterView view) {}
+  private record Seen(ClusterImage image, ClusterView view) {}
 
   public LocalBrokers(BrokerServices broker) {
     this.broker = broker;
@@ -21,14 +22,14 @@ public final class LocalBrokers implements Brokers {
   @Override
   public ClusterView view() throws IOException, InterruptedException {
     Seen last = seen;
-    return last != null && last.offset == broker.metadata().committed().offset()
+    return last != null && last.image.hasSameLayoutAs(broker.metadata().committed())
         ? last.view
         : refresh();
   }
 
   @Override
   public ClusterView refresh() throws IOException, InterruptedException {
-    long offset = broker.metadata().inForce().offset();
+    ClusterImage image = broker.metadata().inForce();
     int self = broker.node().id();
     ClusterView view =
         ClusterView.of(
@@ -39,7 +40,7 @@ public final class LocalBrokers implements Brokers {
                 ClusterView.REQUEST,
                 MetadataResponse.class),
             each -> each.nodeId() == self);
-    seen = new Seen(offset, view);
+    seen = new Seen(image, view);
     return view;
   }
 
