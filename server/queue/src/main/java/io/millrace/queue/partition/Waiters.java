@@ -2,7 +2,10 @@ package io.millrace.queue.partition;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -16,6 +19,10 @@ public final class Waiters {
   /// The version that each waiter has seen.
   @GuardedBy("lock")
   private final Map<Waiter, Long> seen = new LinkedHashMap<>();
+
+  /// Sessions whose fetches leave this partition out. The next change wakes all of them.
+  @GuardedBy("lock")
+  private final Set<Waiter> observers = new LinkedHashSet<>();
 
   private final AtomicLong version = new AtomicLong();
 
@@ -55,9 +62,41 @@ public final class Waiters {
     }
   }
 
+  /// Has the next change wake `observer`. Returns false if its version is outdated already.
+  public boolean tryObserve(Waiter observer, long seenVersion) {
+    lock.lock();
+    try {
+      return seenVersion == version.get() && observers.add(observer);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  public void removeObserver(Waiter observer) {
+    lock.lock();
+    try {
+      observers.remove(observer);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void raiseVersion() {
+    List<Waiter> woken;
+    lock.lock();
+    try {
+      version.incrementAndGet();
+      woken = List.copyOf(observers);
+      observers.clear();
+    } finally {
+      lock.unlock();
+    }
+    woken.forEach(Waiter::wake);
+  }
+
   /// Notes that there may be new records to deliver.
-  void noteChange() {
-    version.incrementAndGet();
+  public void noteChange() {
+    raiseVersion();
     wakeNext();
   }
 
@@ -83,7 +122,7 @@ public final class Waiters {
   }
 
   void wakeAll() {
-    version.incrementAndGet();
+    raiseVersion();
     while (wakeNext()) {
       // each call wakes one
     }

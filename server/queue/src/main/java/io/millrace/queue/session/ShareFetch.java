@@ -14,6 +14,7 @@ import io.millrace.queue.partition.SharePartition;
 import io.millrace.queue.partition.Waiters;
 import io.millrace.queue.window.Acquisition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +38,9 @@ public final class ShareFetch {
   private final ShareSession session;
   private final Limits limits;
   private final Clock clock;
+  private final Function<SharePartitionKey, @Nullable Refusal> authorization;
+  private final Runnable onActivated = this::noteActivated;
+  private final Set<Subscription> known = new HashSet<>();
   private final List<Source> sources = new ArrayList<>();
   private final Map<SharePartitionKey, Delivery> results = new LinkedHashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
@@ -45,6 +49,9 @@ public final class ShareFetch {
   /// The sources to look at next.
   @GuardedBy("lock")
   private final Set<Source> changed = new LinkedHashSet<>();
+
+  /// Whether the session may have active partitions that this fetch lacks. Set under the lock.
+  private volatile boolean hasActivated = true;
 
   private volatile boolean isAbandoned;
   private boolean isPolled;
@@ -93,18 +100,41 @@ public final class ShareFetch {
     this.session = session;
     this.limits = limits;
     this.clock = clock;
-    for (Subscription subscription :
-        limits.maxRecords > 0 ? session.nextOrder() : List.<Subscription>of()) {
+    this.authorization = authorization;
+    if (limits.maxRecords > 0) {
+      var _ = adopt(session.active.nextOrder(clock.nanos()));
+    }
+  }
+
+  /// Returns the sources that are new to this fetch.
+  private List<Source> adopt(List<Subscription> subscriptions) {
+    List<Source> added = new ArrayList<>();
+    for (Subscription subscription : subscriptions) {
+      if (!known.add(subscription)) {
+        continue;
+      }
       Refusal denied = authorization.apply(subscription.key);
       if (denied == null) {
-        sources.add(new Source(subscription));
+        added.add(new Source(subscription));
       } else {
         fail(subscription.key, denied);
       }
     }
+    sources.addAll(added);
+    return added;
   }
 
-  /// Looks at all partitions once. Returns whether the response is complete.
+  private void noteActivated() {
+    lock.lock();
+    try {
+      hasActivated = true;
+      woken.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Looks at the active partitions once. Returns whether the response is complete.
   public boolean poll() {
     look(sources, false);
     isPolled = true;
@@ -118,11 +148,16 @@ public final class ShareFetch {
       boolean isLast = isPolled ? isComplete() : poll();
       while (!isLast && !isComplete()) {
         seen.forEach(this::register);
-        seen = awaitChange(deadline);
+        if (hasActivated) {
+          hasActivated = false;
+          adopt(session.active.watch(onActivated)).forEach(Source::wake);
+        }
+        seen = isUrgent ? List.of() : awaitChange(deadline);
         isLast = clock.isPast(deadline);
         look(isLast && limits.minBytes > 1 ? sources : seen, isLast);
       }
     } finally {
+      session.active.unwatch(onActivated);
       sources.forEach(this::unregister);
     }
     if (records == 0) {
@@ -149,6 +184,7 @@ public final class ShareFetch {
           source ->
               source.availableBytes =
                   requireNonNull(source.partition).availableBytes(limits.minBytes));
+      usable.stream().filter(source -> source.availableBytes == 0).forEach(this::noteEmpty);
       if (sources.stream().mapToLong(source -> source.availableBytes).sum() < limits.minBytes) {
         usable.forEach(ShareFetch::passOn);
         return;
@@ -213,9 +249,21 @@ public final class ShareFetch {
       bytes += delivery.batches().sizeInBytes();
     } else if (delivery.hasMore()) {
       source.wake();
+    } else if (records == 0) {
+      // With other records in the response, one that is delivered alone would not have been taken.
+      noteEmpty(source);
     }
     if (delivery.hasMore() || !session.isOpen()) {
       passOn(source);
+    }
+  }
+
+  private void noteEmpty(Source source) {
+    SharePartition partition = requireNonNull(source.partition);
+    // A session of one request is never ended, so it must leave no observer behind.
+    if (session.connection != null && partition.problem() == null) {
+      session.active.noteEmpty(
+          source.subscription, partition.waiters(), source.seen, clock.nanos());
     }
   }
 
@@ -264,7 +312,10 @@ public final class ShareFetch {
   private List<Source> awaitChange(Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
-      while (changed.isEmpty() && !isAbandoned && clock.await(lock, woken, deadline)) {
+      while (changed.isEmpty()
+          && !hasActivated
+          && !isAbandoned
+          && clock.await(lock, woken, deadline)) {
         // a spurious wake-up
       }
       List<Source> found = List.copyOf(changed);

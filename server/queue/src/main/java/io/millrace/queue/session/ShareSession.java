@@ -14,10 +14,10 @@ import io.millrace.queue.window.Acknowledgement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// released.
 public final class ShareSession {
   private static final int BASE_BYTES = 1 << 10;
-  private static final int PARTITION_BYTES = 240;
+  private static final int PARTITION_BYTES = 380;
 
   final String groupId;
   final String memberId;
@@ -38,6 +38,8 @@ public final class ShareSession {
   /// The epoch of the next request. Guarded by the lock of [ShareSessions].
   int nextEpoch = 1;
 
+  final ActivePartitions<Subscription> active = new ActivePartitions<>();
+
   private final SharePartitions partitions;
   private final GroupPolicy policy;
   private final ReentrantLock lock = new ReentrantLock();
@@ -47,9 +49,6 @@ public final class ShareSession {
 
   @GuardedBy("lock")
   private long chargedBytes;
-
-  @GuardedBy("lock")
-  private int fetchCount;
 
   private volatile boolean isOpen = true;
 
@@ -77,9 +76,12 @@ public final class ShareSession {
     try {
       QueueMemory memory = partitions.services().memory();
       int before = subscriptions.size();
-      added.forEach(
-          key -> subscriptions.computeIfAbsent(key, _ -> new Subscription(key, partitions)));
-      forgotten.forEach(subscriptions::remove);
+      for (SharePartitionKey key : isOpen ? added : List.<SharePartitionKey>of()) {
+        active.add(subscriptions.computeIfAbsent(key, _ -> new Subscription(key, partitions)));
+      }
+      for (SharePartitionKey key : forgotten) {
+        Optional.ofNullable(subscriptions.remove(key)).ifPresent(active::remove);
+      }
       charge(
           isOpen && connection != null
               ? BASE_BYTES + HeapSizes.of(groupId) + (long) PARTITION_BYTES * subscriptions.size()
@@ -95,19 +97,6 @@ public final class ShareSession {
     if (bytes != chargedBytes) {
       partitions.services().memory().add(bytes - chargedBytes);
       chargedBytes = bytes;
-    }
-  }
-
-  /// Returns the partitions for a fetch. Each comes first in turn, so that none starves.
-  List<Subscription> nextOrder() {
-    lock.lock();
-    try {
-      List<Subscription> all = new ArrayList<>(subscriptions.values());
-      Collections.rotate(all, -fetchCount);
-      fetchCount = (fetchCount + 1) & Integer.MAX_VALUE;
-      return all;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -135,6 +124,7 @@ public final class ShareSession {
     lock.lock();
     try {
       isOpen = false;
+      subscriptions.values().forEach(active::remove);
       charge(0);
     } finally {
       lock.unlock();
