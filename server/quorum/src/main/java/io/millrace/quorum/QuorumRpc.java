@@ -96,6 +96,9 @@ final class QuorumRpc implements RaftServerRpc {
     /// read them for ever, in silence.
     void verifyEntries(long index) throws IOException;
 
+    /// Throws if a request would replace an entry that this node knows to be committed.
+    void checkKeepsCommitted(AppendEntriesRequestProto request) throws IOException;
+
     /// Called when the configuration of the quorum may have changed.
     void onConfiguration() throws IOException;
 
@@ -356,6 +359,7 @@ final class QuorumRpc implements RaftServerRpc {
     }
     appending.lock();
     try {
+      wiring.checkKeepsCommitted(request);
       return appendOrStop(request);
     } finally {
       appending.unlock();

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
@@ -173,6 +174,11 @@ public final class RatisMetadataLog implements MetadataLog {
     @Override
     public Witnesses witnesses() {
       return witnesses;
+    }
+
+    @Override
+    public void checkKeepsCommitted(AppendEntriesRequestProto request) throws IOException {
+      CommittedEntries.checkKept(division(), shadow.committedIndex(), request);
     }
 
     @Override

@@ -35,6 +35,7 @@ final class CuttableNetwork {
   private final AtomicInteger unansweredCount = new AtomicInteger();
   private final AtomicInteger snapshotCount = new AtomicInteger();
   private volatile boolean losesEntries;
+  private volatile int withoutNotes = -1;
   private volatile @Nullable Predicate<LogEntryProto> isLost;
   private volatile long bytesPerSecond = Long.MAX_VALUE;
   private volatile Duration voteDelay = Duration.ZERO;
@@ -106,6 +107,11 @@ final class CuttableNetwork {
     losesEntries = true;
   }
 
+  /// Drops the notes of [Witnesses] from and to a node.
+  void loseNotesOf(int node) {
+    withoutNotes = node;
+  }
+
   /// Drops the requests that have such an entry.
   void loseEntriesIf(Predicate<LogEntryProto> condition) {
     isLost = condition;
@@ -132,6 +138,7 @@ final class CuttableNetwork {
 
   void heal() {
     losesEntries = false;
+    withoutNotes = -1;
     isLost = null;
     cut.clear();
     silent.clear();
@@ -160,6 +167,10 @@ final class CuttableNetwork {
       }
       if (RpcMessage.kind(message) == RpcMessage.APPEND_ENTRIES
           && (losesEntries || hasLostEntry(message))) {
+        throw new IOException("lost");
+      }
+      if (RpcMessage.kind(message) == RpcMessage.PROGRESS
+          && (from == withoutNotes || to.nodeId() == withoutNotes)) {
         throw new IOException("lost");
       }
       boolean isTooLarge =

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Voters that are restored from a backup.
 @Timeout(300)
@@ -154,20 +156,33 @@ class WitnessesTest {
     }
   }
 
-  @Test
-  void aVoterEndsIfTheMajorityHasGoneOnFromABackup() throws Exception {
+  /// A leader of a later term would replace the voter's entries before any note is exchanged.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aVoterEndsIfTheMajorityHasGoneOnFromABackup(boolean isLeaderFirst) throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
       backUpAndGoOn(quorum);
-      for (int id = 1; id <= 3; id++) {
-        quorum.kill(id);
-      }
+      quorum.kill(2);
+      quorum.kill(3);
+      quorum.stop(1); // A kill could come before it has noted its last commit.
+      long term = QuorumDirectory.open(quorum.host, quorum.settings(1, ALL)).progress().term();
       copy("backup2", "node2");
       copy("backup3", "node3");
       quorum.startAll(new int[] {2, 3}, ALL);
+      while (isLeaderFirst && quorum.leader().recorder().leadingEpoch() <= term) {
+        quorum.kill(2);
+        quorum.kill(3);
+        quorum.startAll(new int[] {2, 3}, ALL);
+      }
       quorum.awaitEverywhere(quorum.commit("another day"));
       quorum.awaitEverywhere(quorum.commit("and another"));
 
+      quorum.network.loseNotesOf(isLeaderFirst ? 1 : -1);
       quorum.start(1, ALL);
+      // Many attempts of the leader. None may succeed, however long this takes.
+      quorum.host.clock().sleep(Duration.ofSeconds(isLeaderFirst ? 2 : 0));
+      assertThat(quorum.node(1).recorder().names()).doesNotContain("another day");
+      quorum.network.heal();
       while (quorum.failures.isEmpty()) {
         Thread.sleep(10);
       }
