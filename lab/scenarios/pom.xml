@@ -35,6 +35,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Ports that no client can take between their choice and their use. -->
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-nodes</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-workloads</artifactId>
       <scope>test</scope>

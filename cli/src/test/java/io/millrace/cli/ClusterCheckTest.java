@@ -8,14 +8,13 @@ import io.millrace.config.Machine;
 import io.millrace.config.ServerProperties;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.main.AllFeatures;
+import io.millrace.nodes.FreePorts;
 import io.millrace.test.TestBroker;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,13 +132,7 @@ final class ClusterCheckTest {
   }
 
   private static List<BrokerServer> threeVoters(Path folder) throws IOException {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    List<Integer> ports;
-    try (var a = new ServerSocket(0, 1, loopback);
-        var b = new ServerSocket(0, 1, loopback);
-        var c = new ServerSocket(0, 1, loopback)) {
-      ports = List.of(a.getLocalPort(), b.getLocalPort(), c.getLocalPort());
-    }
+    List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
     List<BrokerServer> nodes = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
       ServerProperties.Builder properties = ServerProperties.builder();

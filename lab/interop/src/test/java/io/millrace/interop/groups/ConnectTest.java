@@ -6,8 +6,8 @@ import io.millrace.interop.BrokerProcessExtension;
 import io.millrace.interop.KafkaClients;
 import io.millrace.interop.LineProcess;
 import io.millrace.interop.NumberConnector;
+import io.millrace.nodes.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -88,9 +88,7 @@ final class ConnectTest {
   }
 
   private LineProcess startWorker() throws Exception {
-    try (ServerSocket free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+    port = FreePorts.next();
     Map<String, String> settings =
         Map.ofEntries(
             Map.entry("bootstrap.servers", BROKER.bootstrap()),

@@ -9,6 +9,7 @@ import io.millrace.broker.fixture.WireClient;
 import io.millrace.broker.fixture.samples.ControllerSamples;
 import io.millrace.broker.fixture.samples.ValidRequests;
 import io.millrace.host.Net;
+import io.millrace.nodes.FreePorts;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ApiVersionsResponse;
@@ -16,8 +17,6 @@ import io.millrace.protocol.message.FollowMetadataRequest;
 import io.millrace.protocol.message.QuorumMessageRequest;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -120,9 +119,7 @@ final class RefusalsTest {
 
   @BeforeAll
   static void start() throws Exception {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      controller = new Net.Endpoint("127.0.0.1", free.getLocalPort());
-    }
+    controller = new Net.Endpoint("127.0.0.1", FreePorts.next());
     broker =
         InProcessBroker.startWith(
             directory,

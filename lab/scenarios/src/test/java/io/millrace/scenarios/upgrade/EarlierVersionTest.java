@@ -9,6 +9,7 @@ import io.millrace.broker.fixture.Requests;
 import io.millrace.broker.fixture.TransactionClient;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.nodes.FreePorts;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeConfigsRequest;
@@ -25,8 +26,6 @@ import io.millrace.protocol.message.ProduceResponse;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.storage.directory.DataFormat;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -433,11 +432,8 @@ final class EarlierVersionTest {
   }
 
   /// The settings of a node that is a quorum of its own.
-  static List<String> quorum(String listeners) throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+  static List<String> quorum(String listeners) {
+    int port = FreePorts.next();
     return List.of(
         "process.roles",
         "broker,controller",

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.BrokerClient;
 import io.millrace.broker.fixture.InProcessBroker;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.millrace.nodes.FreePorts;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
@@ -34,10 +33,7 @@ final class ClusterIdTest {
 
   @Test
   void votersThatStartWithoutTheirDisksAreAnotherCluster() throws Exception {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = FreePorts.next();
     String first = idOfQuorumIn("volume", port);
     assertThat(idOfQuorumIn("empty", port)).isNotEqualTo(first);
     assertThat(idOfQuorumIn("volume", port)).isEqualTo(first);

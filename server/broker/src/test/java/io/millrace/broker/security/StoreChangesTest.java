@@ -11,14 +11,13 @@ import io.millrace.host.Host;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.listeners.Listeners;
 import io.millrace.listeners.SecureNet;
+import io.millrace.nodes.FreePorts;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.CreateTopicsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.security.tls.Tls;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -66,12 +65,12 @@ final class StoreChangesTest {
   }
 
   /// Voters whose listeners are, in order, ADMIN, CLIENT and INTERNAL.
-  private void configure(int count, String more) throws IOException {
-    List<ServerSocket> free = new ArrayList<>();
+  private void configure(int count, String more) {
+    List<Integer> ports = new ArrayList<>();
     List<String> voters = new ArrayList<>();
     for (int id = 1; id <= count; id++) {
-      free.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      voters.add(id + "@127.0.0.1:" + free.getLast().getLocalPort());
+      ports.add(FreePorts.next());
+      voters.add(id + "@127.0.0.1:" + ports.getLast());
     }
     for (int id = 1; id <= count; id++) {
       settings.put(
@@ -92,9 +91,8 @@ final class StoreChangesTest {
           authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
           super.users=User:ANONYMOUS;User:CN=localhost
           """
-                  .formatted(id, String.join(",", voters), free.get(id - 1).getLocalPort())
+                  .formatted(id, String.join(",", voters), ports.get(id - 1))
               + more);
-      free.get(id - 1).close();
     }
   }
 
