@@ -7,12 +7,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.apache.flink.avro.registry.confluent.shaded.io.confluent.kafka.schemaregistry.client.CachedSchemaRegistryClient;
 import org.apache.flink.avro.registry.confluent.shaded.io.confluent.kafka.schemaregistry.client.rest.RestService;
 import org.apache.flink.avro.registry.confluent.shaded.io.confluent.kafka.schemaregistry.client.rest.entities.SchemaString;
+import org.apache.flink.avro.registry.confluent.shaded.io.confluent.kafka.schemaregistry.client.rest.exceptions.RestClientException;
+import org.apache.flink.avro.shaded.com.fasterxml.jackson.core.type.TypeReference;
 import org.apache.flink.avro.shaded.org.apache.avro.Schema;
 import org.apache.flink.avro.shaded.org.apache.avro.generic.GenericData;
 import org.apache.flink.avro.shaded.org.apache.avro.generic.GenericDatumReader;
@@ -30,7 +34,38 @@ public final class ConfluentClient {
 
   /// @param urls separated by commas
   public ConfluentClient(String urls) {
-    rest = new RestService(urls);
+    this(new RestService(urls));
+  }
+
+  private ConfluentClient(RestService rest) {
+    this.rest = rest;
+  }
+
+  /// A client that repeats a call after status 503, so that the speed of the machine decides
+  /// nothing.
+  public static ConfluentClient retrying(String urls) {
+    return new ConfluentClient(
+        new RestService(urls) {
+          @Override
+          public <T> T httpRequest(
+              String path,
+              String method,
+              byte[] body,
+              Map<String, String> headers,
+              TypeReference<T> type)
+              throws IOException, RestClientException {
+            while (true) {
+              try {
+                return super.httpRequest(path, method, body, headers, type);
+              } catch (RestClientException e) {
+                if (e.getStatus() != 503 || Thread.currentThread().isInterrupted()) {
+                  throw e;
+                }
+                System.out.printf("Repeating %s %s: %s%n", method, path, e.getMessage());
+              }
+            }
+          }
+        });
   }
 
   public RestService rest() {

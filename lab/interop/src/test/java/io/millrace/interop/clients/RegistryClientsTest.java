@@ -70,7 +70,8 @@ final class RegistryClientsTest {
       CLUSTER.createTopic(
           format, List.of(List.of(1, 2, 3)), Map.of("value.schema.validation", validation));
     }
-    assertThat(registerFirst(new ConfluentClient(url(1)))).isEqualTo(1);
+    assertThat(ConfluentClient.retrying(url(1)).register(":.test:json-value", "json", 2))
+        .isEqualTo(1);
     int leader = CLUSTER.view().leader("_schemas", 0);
     // The leader comes first, so that the clients have to turn to another node after the kill.
     String urls =
@@ -83,7 +84,7 @@ final class RegistryClientsTest {
     try {
       CLUSTER.node(leader).kill();
       writeAndRead(program, urls, 2);
-      assertContextHasItsOwnIds(new ConfluentClient(urls));
+      assertContextHasItsOwnIds(ConfluentClient.retrying(urls));
 
       int successor = CLUSTER.view().leader("_schemas", 0);
       int last = 1 + 2 + 3 - leader - successor;
@@ -96,21 +97,8 @@ final class RegistryClientsTest {
         CLUSTER.node(id).awaitReady();
       }
     }
-    assertThat(new ConfluentClient(url(leader)).register(":.test:late", "avro", 2)).isEqualTo(3);
-  }
-
-  /// The first registration creates the registry's topic. On a busy machine that can outlast a
-  /// call.
-  private static int registerFirst(ConfluentClient client) throws Exception {
-    while (true) {
-      try {
-        return client.register(":.test:json-value", "json", 2);
-      } catch (RestClientException e) {
-        if (e.getStatus() < 500) {
-          throw e;
-        }
-      }
-    }
+    assertThat(ConfluentClient.retrying(url(leader)).register(":.test:late", "avro", 2))
+        .isEqualTo(3);
   }
 
   private static String url(int node) {
@@ -120,7 +108,7 @@ final class RegistryClientsTest {
   /// Each client registers a version of each schema and writes with it. Then each reads all
   /// records.
   private static void writeAndRead(Path program, String urls, int version) throws Exception {
-    var java = new ConfluentClient(urls);
+    var java = ConfluentClient.retrying(urls);
     write(java, version);
     var command =
         new ArrayList<>(

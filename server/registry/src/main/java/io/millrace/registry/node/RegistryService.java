@@ -108,11 +108,7 @@ public final class RegistryService {
         // Only the leader knows that there is no such schema.
       }
     }
-    return retrying(
-        deadline -> {
-          Outcome outcome = decide(request, current(deadline), access);
-          return outcome.records().isEmpty() ? reply(outcome) : change(request, deadline);
-        });
+    return retrying(request, access);
   }
 
   /// Handles a call that another broker has authorized. Throws `IOException` if this broker cannot
@@ -155,15 +151,22 @@ public final class RegistryService {
     return own.isEmpty() ? RegistryState.EMPTY : replica.current(own.get(), deadline).state();
   }
 
-  private interface Attempt {
-    HttpReply run(Deadline deadline) throws IOException, InterruptedException;
-  }
-
-  private HttpReply retrying(Attempt attempt) throws InterruptedException {
+  private HttpReply retrying(RegistryApi.Request request, SubjectAccess access)
+      throws InterruptedException {
     Deadline deadline = clock.deadlineIn(PATIENCE);
+    boolean hasDecided = false;
     while (true) {
       try {
-        return attempt.run(deadline);
+        RegistryState state = current(deadline);
+        Duration left = Duration.ofNanos(deadline.remainingNanos(clock.nanos()));
+        Outcome outcome = decide(request, state, access);
+        if (!hasDecided) {
+          // The first schema of a format loads its parser. That takes seconds on a busy machine,
+          // here and again at the leader, and must not use up the time for a retry.
+          deadline = clock.deadlineIn(left);
+          hasDecided = true;
+        }
+        return outcome.records().isEmpty() ? reply(outcome) : change(request, deadline);
       } catch (IOException e) {
         if (clock.isPast(deadline)) {
           throw RegistryError.UNAVAILABLE.because(
