@@ -33,6 +33,15 @@ public final class TlsConnection implements Net.Connection {
   /// Nearly fills one TLS record.
   private static final int MIN_FILE_READ_BYTES = 16_000;
 
+  /// The engine asks for this much room until it has the header of a record, even if the peers have
+  /// negotiated smaller ones (RFC 6066).
+  private static final int MAX_FRAGMENT_BYTES = 16_384;
+
+  /// The engine keeps a cipher for each response to a key update until it is sent.
+  private static final int MAX_UNSENT_KEY_UPDATES = 32;
+
+  private static final String NO_RENEGOTIATION =
+      "the peer requested TLS renegotiation, which is not allowed";
   private static final String RENEWABLE_KEYS = "TLSv1.3";
 
   private final Net.Connection plain;
@@ -55,6 +64,9 @@ public final class TlsConnection implements Net.Connection {
 
   /// Used by the reading task.
   private int recordCount;
+
+  /// Used by the reading task.
+  private int unsentKeyUpdates;
 
   private volatile boolean isReady;
 
@@ -152,6 +164,9 @@ public final class TlsConnection implements Net.Connection {
             }
           } else if (result.getStatus() == Status.CLOSED) {
             throw new SSLException("the peer closed the connection");
+          } else if (result.getStatus() == Status.BUFFER_OVERFLOW) {
+            // The engine asks for room only after a handshake, so this is a second one.
+            throw new SSLException(NO_RENEGOTIATION);
           }
           status = result.getHandshakeStatus();
           if (status == HandshakeStatus.FINISHED) {
@@ -210,7 +225,7 @@ public final class TlsConnection implements Net.Connection {
       decrypted.position(decrypted.position() + count);
       return count;
     }
-    int recordSize = engine.getSession().getApplicationBufferSize();
+    int recordSize = recordSize();
     int total = 0;
     while (true) {
       boolean isDirect = target.remaining() >= recordSize;
@@ -244,12 +259,22 @@ public final class TlsConnection implements Net.Connection {
             return 0; // A poller watches the connection.
           }
         }
-        case BUFFER_OVERFLOW -> recordSize = engine.getSession().getApplicationBufferSize();
+        case BUFFER_OVERFLOW -> {
+          if (recordSize() <= recordSize) {
+            throw new TlsException(
+                "the peer sent a TLS record of more than " + recordSize + " bytes");
+          }
+          recordSize = recordSize();
+        }
         case CLOSED -> {
           return total > 0 ? total : -1;
         }
       }
     }
+  }
+
+  private int recordSize() {
+    return Math.max(MAX_FRAGMENT_BYTES, engine.getSession().getApplicationBufferSize());
   }
 
   private ByteBuffer roomFor(int size) {
@@ -268,22 +293,43 @@ public final class TlsConnection implements Net.Connection {
     if (status == HandshakeStatus.NOT_HANDSHAKING
         || status == HandshakeStatus.FINISHED
         || result.getStatus() == Status.CLOSED) {
+      if (unsentKeyUpdates > 0 && !hasUnsent()) {
+        unsentKeyUpdates = 0;
+      }
       return;
     }
     if (!engine.getSession().getProtocol().equals(RENEWABLE_KEYS)) {
-      throw new TlsException("the peer requested TLS renegotiation, which is not allowed");
+      throw new TlsException(NO_RENEGOTIATION);
     }
     if (status == HandshakeStatus.NEED_TASK) {
       status = runTasks();
     }
-    // If a write is in progress, the response goes out with its next record.
-    if (status == HandshakeStatus.NEED_WRAP && writing.tryLock()) {
-      try {
-        send(NOTHING);
-      } finally {
-        writing.unlock();
-      }
+    boolean isKeyUpdate = result.bytesConsumed() > 0 && result.bytesProduced() == 0;
+    if (status == HandshakeStatus.NEED_WRAP
+        && !trySendResponse()
+        && isKeyUpdate
+        && ++unsentKeyUpdates > MAX_UNSENT_KEY_UPDATES) {
+      throw new TlsException(
+          "the peer keeps requesting TLS key updates, and does not read the responses");
     }
+  }
+
+  /// Returns false if the response stays in memory. If a write is in progress, it goes out with the
+  /// next record of that.
+  private boolean trySendResponse() throws IOException {
+    if (!writing.tryLock()) {
+      return false;
+    }
+    try {
+      send(NOTHING);
+      return !hasUnsent();
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private boolean hasUnsent() {
+    return plain.pollable().filter(Poller.Source::hasUnsent).isPresent();
   }
 
   /// Waits for more encrypted bytes. Returns false at the end of the stream.
