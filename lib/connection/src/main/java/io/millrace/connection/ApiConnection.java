@@ -124,13 +124,19 @@ public final class ApiConnection implements Closeable {
 
   /// Sends a Produce with `acks=0`, which gets no response.
   public void sendUnacknowledged(short version, ApiMessage request) throws IOException {
+    sendUnacknowledged(version, request, Deadline.NEVER);
+  }
+
+  /// The same with a time limit for the socket to accept the request.
+  public void sendUnacknowledged(short version, ApiMessage request, Deadline deadline)
+      throws IOException {
     writing.lock();
     try {
       if (end != null) {
         throw end;
       }
       reauthenticate(pool.authenticationDeadline());
-      frames.write(frames.encode(ApiKey.PRODUCE, version, ++lastCorrelationId, request));
+      post(ApiKey.PRODUCE, version, request, deadline);
     } catch (IOException e) {
       throw end(e);
     } finally {
@@ -257,6 +263,10 @@ public final class ApiConnection implements Closeable {
       frame = frames.read();
     } catch (IOException e) {
       throw end(e);
+    } catch (RuntimeException | Error e) {
+      // The next reader would begin in the middle of the frame.
+      end(new IOException("cannot read a response from " + remote() + ": " + e, e));
+      throw e;
     } finally {
       lock.lock();
       isReading = false;

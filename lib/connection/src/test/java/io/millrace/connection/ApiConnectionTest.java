@@ -11,6 +11,7 @@ import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.FindCoordinatorRequest;
 import io.millrace.protocol.message.FindCoordinatorResponse;
+import io.millrace.protocol.message.ProduceRequest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
@@ -112,6 +113,29 @@ class ApiConnectionTest {
           assertThat(host.clock().nanos() - soon.atNanos()).isLessThan(1_000_000);
           assertThatExceptionOfType(SocketTimeoutException.class).isThrownBy(patient::await);
           assertThatIOException().isThrownBy(() -> call(connection, "c", Deadline.NEVER));
+        });
+  }
+
+  @Test
+  void aWriteWithoutAResponseTimesOutIfTheNodeDoesNotRead() {
+    FakeNode.simulate(
+        1,
+        (request, clock) -> {
+          clock.sleep(Duration.ofDays(1));
+          return null;
+        },
+        (host, pool, node) -> {
+          ApiConnection connection = pool.connect(FakeNode.ADDRESS, Deadline.NEVER);
+          var request = ProduceRequest.builder().transactionalId("x".repeat(30_000)).build();
+          Deadline soon = host.clock().deadlineIn(Duration.ofSeconds(5));
+          assertThatExceptionOfType(SocketTimeoutException.class)
+              .isThrownBy(
+                  () -> {
+                    for (int i = 0; i < 1_000; i++) {
+                      connection.sendUnacknowledged((short) 9, request, soon);
+                    }
+                  })
+              .withMessage("node:9092 does not read its requests");
         });
   }
 

@@ -284,7 +284,7 @@ final class NodeSender implements Closeable {
     try {
       if (settings.acks() == Acks.NONE) {
         trustedUntil = Deadline.after(now, IDLE_BEFORE_PROBE);
-        open.sendUnacknowledged(version, request);
+        open.sendUnacknowledged(version, request, deadline(shipments));
         awaitingResponse.put(new Request(null, shipments, now));
       } else {
         PendingResponse response = open.send(ApiKey.PRODUCE, version, request, deadline(shipments));
