@@ -102,6 +102,7 @@ final class ConnectionsPart implements Part, Tunnels.LocalServer {
             new RequestMemory(node.config().network().requests().queuedMaxBytes()),
             this::pauseFor);
     server.limitTo(capacity(), node.resources()::noteConnections);
+    server.limitHeldRecordsBy(node.config().node().budgets().coordinators().shareBytes());
   }
 
   private ConnectionCapacity capacity() {

@@ -26,7 +26,7 @@ final class LargeResponses {
   private static final Duration STALL = Duration.ofSeconds(2);
   private static final Duration MAX_AGE = Duration.ofSeconds(10);
 
-  private final long maxBytes;
+  private volatile long maxBytes;
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -43,6 +43,10 @@ final class LargeResponses {
 
   LargeResponses(long maxBytes) {
     this.maxBytes = maxBytes;
+  }
+
+  void setLimit(long bytes) {
+    maxBytes = bytes;
   }
 
   /// Closes `socket` if there is no room.
@@ -119,7 +123,7 @@ final class LargeResponses {
 
   private void close(Net.Connection socket, String reason) {
     LOG.info(
-        "Closed the connection from {}: unread responses exceed {} bytes (--heap), and {}",
+        "Closed the connection from {}: unread responses exceed {} bytes (--heap, or share.state.max.bytes for queues), and {}",
         socket.remote(),
         maxBytes,
         reason);

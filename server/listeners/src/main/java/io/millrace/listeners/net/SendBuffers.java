@@ -72,6 +72,11 @@ final class SendBuffers {
     return held;
   }
 
+  /// Leaves most of that budget to the clients that read their responses.
+  void limitHeldBy(long budgetBytes) {
+    held.setLimit(Math.min(maxLargeBytes, budgetBytes / 4));
+  }
+
   ByteBuffer take() {
     ByteBuffer pooled = pool.tryTake();
     return pooled != null

@@ -129,6 +129,11 @@ public final class SocketServer {
     }
   }
 
+  /// Sets the memory of share groups, of which stalled clients may hold only a part.
+  public void limitHeldRecordsBy(long budgetBytes) {
+    shared.sendBuffers().limitHeldBy(budgetBytes);
+  }
+
   @GuardedBy("lock")
   private void noteCount() {
     shared.sendBuffers().shareAmong(connections.size());

@@ -25,6 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Every response is closed once, whatever happens to it: the records that it carries may hold
 /// files open.
@@ -334,9 +336,12 @@ final class ResponseQueueTest {
     }
   }
 
-  @Test
-  void aClientThatStallsLosesTheRecordsThatItKeepsFromOthers() throws Exception {
-    SendBuffers buffers = new SendBuffers(1 << 20);
+  @ParameterizedTest
+  @CsvSource({"1, 100", "100, 4"})
+  void aClientThatStallsLosesTheRecordsThatItKeepsFromOthers(long heapShare, long budget)
+      throws Exception {
+    SendBuffers buffers = new SendBuffers(heapShare << 20);
+    buffers.limitHeldBy(budget << 20);
     ResponseQueue one = new ResponseQueue(client, host, TaskKind.VIRTUAL, buffers, client::close);
     long later = host.clock().nanos() + TimeUnit.HOURS.toNanos(1);
     Runnable inspection = () -> buffers.held().closeSlow(later);
