@@ -2,6 +2,7 @@ package io.millrace.storage.directory;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
+import io.millrace.host.LostWrites;
 import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.file.SmallFile;
 import java.io.IOException;
@@ -79,7 +80,8 @@ final class DirectoryStamp {
       }
     }
     if (sequence > 0) {
-      // The last process may have been killed between its write and its fsync.
+      // The last process may have been killed between its write and its fsync, or that has failed.
+      var _ = LostWrites.rewrite(disk, path, 0, bytes.limit());
       try (Disk.File file = disk.open(path, Disk.OpenMode.EXISTING)) {
         file.force();
       }

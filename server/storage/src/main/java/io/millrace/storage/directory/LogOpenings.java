@@ -35,7 +35,7 @@ public final class LogOpenings {
     // A replica that is retried with every image would add a job each time.
     if (directory.responds() || !directory.jobs().arePending()) {
       one.add(directory, partition, topicId, config);
-      var _ = one.run();
+      var _ = one.openAll();
     }
     PartitionLog log = one.opened.get(partition);
     if (log != null) {
@@ -74,6 +74,20 @@ public final class LogOpenings {
   /// Returns the opened logs in partition order. The caller opens the remaining ones one by one,
   /// and so sees their errors.
   public List<PartitionLog> run() {
+    List<PartitionLog> logs = openAll();
+    failures.entrySet().stream()
+        .min(Map.Entry.comparingByKey())
+        .ifPresent(
+            first ->
+                LOG.warn(
+                    "{} logs did not open at the first attempt, such as {}: {}",
+                    failures.size(),
+                    first.getKey(),
+                    first.getValue().toString()));
+    return logs;
+  }
+
+  private List<PartitionLog> openAll() {
     Map<DirectoryJobs, Long> tickets = new LinkedHashMap<>();
     jobs.forEach((directory, some) -> tickets.put(directory.jobs(), order(directory, some)));
     tickets.keySet().forEach(DirectoryJobs::start);

@@ -4,12 +4,15 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
 import io.millrace.host.Mailbox;
+import io.millrace.host.ShortageException;
 import io.millrace.host.Tasks;
 import io.millrace.storage.file.DurableNames;
 import io.millrace.storage.file.PartitionMetadata;
 import io.millrace.storage.health.DirectoryHealth;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -114,7 +117,12 @@ final class SegmentForcer {
     try {
       forceFiles(unflushed);
     } catch (IOException e) {
-      if (log.locked((flush, segments) -> flush.isOutdated(unflushed, segments))) {
+      // An error of the disk counts even then: it may concern a file that stays.
+      boolean wasNotOpened =
+          e instanceof NoSuchFileException
+              || e instanceof ShortageException
+              || e instanceof ClosedChannelException;
+      if (wasNotOpened && log.locked((flush, segments) -> flush.isOutdated(unflushed, segments))) {
         return false;
       }
       // A force that has failed must not be retried, even if the reason is a full disk.

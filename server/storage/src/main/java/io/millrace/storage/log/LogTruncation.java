@@ -143,6 +143,9 @@ final class LogTruncation {
     TransactionIndex transactions = checkedTransactionIndex(last);
     transactions.file().writePending();
     requireSpaceToCopy(last, position);
+    // The shortened segment gets a new descriptor, which would not report a write error that
+    // another task's fsync has just consumed.
+    last.force(false);
     hasBegun = true;
     deleteLater(state.replace(index + 1, segments.count()));
     if (index + 1 < segments.count()) {

@@ -2,6 +2,7 @@ package io.millrace.storage.log;
 
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
+import io.millrace.host.LostWrites;
 import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.producer.ProducerReplay;
@@ -51,8 +52,10 @@ record StartSnapshot(LogHome home, Path path, GuardedState guarded) {
   Optional<ByteBuffer> prepare(long offset) throws IOException {
     ProducerStates states = guarded.ask(state -> state.producers().emptyCopy());
     if (ProducerSnapshot.read(disk(), path, offset, states, 0)) {
-      try (Disk.File file =
-          disk().open(ProducerSnapshot.path(path, offset), Disk.OpenMode.EXISTING)) {
+      Path snapshot = ProducerSnapshot.path(path, offset);
+      try (Disk.File file = disk().open(snapshot, Disk.OpenMode.EXISTING)) {
+        // The fsync of an earlier attempt may have failed.
+        var _ = LostWrites.rewrite(disk(), snapshot, 0, file.size());
         file.force();
       }
       disk().forceDirectory(path);

@@ -80,6 +80,23 @@ final class FailureTest {
     }
   }
 
+  /// The flusher's fsync has failed, and the truncation gets the lock of the log before it does.
+  @Test
+  void failedForceJustBeforeATruncation() throws IOException {
+    try (LogDirectory directory = open()) {
+      LogConfig lazy = ConfigBuilder.from(Fixture.CONFIG).durability(Durability.REPLICATED).build();
+      PartitionLog log = Fixture.openLog(directory, lazy);
+      append(log, batch(1, 10, 1));
+      append(log, batch(1, 10, 1));
+      disk.failsForce = true;
+      assertThatThrownBy(() -> log.view().segments().active().force(false))
+          .isInstanceOf(IOException.class);
+      disk.failsForce = false;
+
+      assertThatThrownBy(() -> log.truncateTo(1)).isInstanceOf(LogDirectoryFailedException.class);
+    }
+  }
+
   @Test
   void failedWrite() throws IOException {
     try (LogDirectory directory = open()) {
