@@ -51,6 +51,16 @@ public final class Checkpoints {
 
   private volatile boolean hasChanged;
 
+  /// Counts the checkpoints that have begun to query the logs.
+  private final AtomicLong begun = new AtomicLong();
+
+  /// The number of the last of them that is durable.
+  @GuardedBy("writing")
+  private long succeeded;
+
+  /// Up to this number, checkpoints may describe files that a recovery has replaced.
+  private final AtomicLong beforeRecovery = new AtomicLong(-1);
+
   /// Whether a log has changed since the last call of [#changes].
   private volatile boolean changedSinceLastPoll;
 
@@ -274,26 +284,40 @@ public final class Checkpoints {
   /// ([#noteChanged]) are durable on return. Throws a [DiskFullException] if the disk is full; the
   /// previous checkpoint then stays in effect.
   public void writeIfChanged() throws IOException {
-    write(false);
+    writeAfter(begun.get(), false);
   }
 
   /// Writes a checkpoint of all logs of the directory. It is durable on return.
   public void write() throws IOException {
-    write(true);
+    writeAfter(begun.get(), true);
   }
 
-  private void write(boolean isForced) throws IOException {
+  /// Notes that a log has been opened with damage, so that it no longer matches the checkpoint.
+  public void noteRecovered() {
+    beforeRecovery.accumulateAndGet(begun.get(), Math::max);
+    noteChanged();
+  }
+
+  /// Writes a checkpoint, unless one has been written since the last [#noteRecovered].
+  public void writeIfRecovered() throws IOException {
+    writeAfter(beforeRecovery.get(), true);
+  }
+
+  /// Does nothing if a checkpoint with a higher number is durable, so callers that wait share one.
+  private void writeAfter(long number, boolean isForced) throws IOException {
     writing.lock();
     try {
       failure.throwIfHappened();
       // The final checkpoint has been or will be written, and supersedes this one.
-      if (isEnding || !(isForced || hasChanged)) {
+      if (isEnding || succeeded > number || !(isForced || hasChanged)) {
         return;
       }
       hasChanged = false;
+      long own = begun.incrementAndGet();
       Next next = next(false);
       openLogs.addTo(next);
       write(next);
+      succeeded = own;
     } catch (DiskFullException e) {
       hasChanged = true;
       throw e;

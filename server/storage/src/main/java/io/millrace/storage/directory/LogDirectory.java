@@ -481,6 +481,9 @@ public final class LogDirectory implements Closeable {
         lock.unlock();
       }
     }
+    if (log.damage().isUnresolved()) {
+      checkpoints.noteRecovered();
+    }
     loader.settle(partition);
     home.producers().enforce(home.host().clock());
     return log;

@@ -2,6 +2,7 @@ package io.millrace.storage.log;
 
 import io.millrace.host.Disk;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.storage.checkpoint.Checkpoints;
 import io.millrace.storage.checkpoint.DamageMark;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.LogNames;
@@ -23,6 +24,7 @@ public final class LogDamage {
 
   private final LogView log;
   private final Disk disk;
+  private final Checkpoints checkpoints;
   private final Path path;
   private final Set<RecoveryCase> cases;
 
@@ -41,9 +43,10 @@ public final class LogDamage {
 
   private volatile boolean hasNotedLoss;
 
-  LogDamage(LogView log, Disk disk, Path path, LogRecovery.Findings found) {
+  LogDamage(LogView log, LogHome home, Path path, LogRecovery.Findings found) {
     this.log = log;
-    this.disk = disk;
+    this.disk = home.host().disk();
+    this.checkpoints = home.checkpoints();
     this.path = path;
     this.cases = Set.copyOf(found.cases());
     this.mark = found.damage();
@@ -162,6 +165,9 @@ public final class LogDamage {
 
   /// Removes the mark, because this replica is no longer expected to have the missing records.
   public void accept() throws IOException {
+    // New records could otherwise fill a salvaged segment up to its old size, and a start after a
+    // crash would take them for the old ones.
+    checkpoints.writeIfRecovered();
     disk.delete(path.resolve(LogNames.BEGINNING_LOST));
     disk.delete(path.resolve(LogNames.DAMAGED));
     mark = DamageMark.NONE;

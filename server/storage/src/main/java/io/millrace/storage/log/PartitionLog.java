@@ -106,7 +106,7 @@ public final class PartitionLog {
             () -> listener.onNewStart());
     this.guarded = new GuardedState(path, home.failure(), state);
     this.view = state;
-    this.damage = new LogDamage(view, home.host().disk(), path, opened.findings());
+    this.damage = new LogDamage(view, home, path, opened.findings());
     LookUps lookUps = new LookUps(path, view, home, partition, guarded::rebuildIndexes);
     this.reads = new TieredReads(view, lookUps);
     this.reshaping = new LogReshaping(home, partition, path, guarded, lookUps);
@@ -675,6 +675,11 @@ public final class PartitionLog {
   /// Forces the segments of the log, on the calling task.
   public void flush() throws IOException {
     home.flusher().flush(flushed);
+  }
+
+  /// Queues the log for a flush, whatever its durability.
+  public void requestFlush() {
+    guarded.change(state -> state.flush().request(state.segments().active()));
   }
 
   /// Queues the log for a flush if `flush.ms` have passed since an append.

@@ -377,12 +377,17 @@ public final class JournalReplay {
   }
 
   private void removeFiles() throws IOException {
-    if (isDamaged()) {
+    if (isDamaged() || wasQuarantineInterrupted()) {
       quarantine();
     } else if (!contents.files().isEmpty()
         || disk.exists(journal.directory().resolve(JournalHead.FILE))) {
       Journal.delete(disk, journal.directory(), contents.olderFile());
     }
+  }
+
+  private boolean wasQuarantineInterrupted() {
+    JournalHead.Content head = contents.head();
+    return head != null && head.firstLive() == Long.MAX_VALUE;
   }
 
   /// Keeps the damaged files under other names, and removes the rest. The head goes last and says
@@ -395,18 +400,25 @@ public final class JournalReplay {
       }
     }
     int older = contents.olderFile();
+    boolean keepsAll = !orphaned.isEmpty() || wasQuarantineInterrupted();
     List<String> kept = new ArrayList<>();
     for (String name :
         List.of(
             Journal.FILE + older, Journal.FILE + (older + 1) % Journal.FILES, JournalHead.FILE)) {
       Path path = journal.directory().resolve(name);
-      if ((contents.damagedFiles().contains(name) || !orphaned.isEmpty()) && disk.exists(path)) {
+      if ((contents.damagedFiles().contains(name) || keepsAll) && disk.exists(path)) {
         kept.add(name + LogFiles.quarantined(disk, path));
         disk.rename(path, journal.directory().resolve(kept.getLast()));
       } else {
         disk.delete(path);
       }
       disk.forceDirectory(journal.directory());
+    }
+    if (wasQuarantineInterrupted()) {
+      LOG.error(
+          "An interrupted start could not replay all of the journal of {}. Set aside: {}",
+          directory,
+          kept);
     }
     if (!orphaned.isEmpty()) {
       LOG.error(

@@ -378,6 +378,10 @@ final class RecoveredSegments {
     producers.noteUnindexed(base);
     findings.beginLoss();
     findings.addLost(readable.missing());
+    if (!readable.missing().isEmpty()) {
+      // If this start is interrupted, the next one finds only valid batches.
+      LostOffsets.add(disk, directory, readable.missing());
+    }
     Path salvaged = directory.resolve(name + LogNames.SALVAGED);
     if (!readable.isEmpty()) {
       readable.copy(disk, directory.resolve(name), salvaged);

@@ -285,6 +285,24 @@ final class RecoveryTest {
   }
 
   @Test
+  void recordsAfterASalvageSurviveAnotherCrash() throws IOException {
+    crashWith(8, 0);
+    setSize(log(6), 2L * BATCH_SIZE - 1);
+    Path again = temporary.resolve("again");
+    try (LogDirectory directory = Fixture.open(copy)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      log.damage().accept();
+      // The size in the old checkpoint lies within this batch.
+      append(log, batch(2, 200, 7));
+      log.flush();
+      Fixture.copy(copy, again);
+    }
+    try (LogDirectory directory = Fixture.open(again)) {
+      assertThat(Fixture.openLog(directory, CONFIG).logEndOffset()).isEqualTo(9);
+    }
+  }
+
+  @Test
   void nothingIsOverwrittenByASecondQuarantine() throws IOException {
     crashWith(7, 5);
     Files.writeString(

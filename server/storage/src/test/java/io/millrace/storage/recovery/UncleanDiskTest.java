@@ -19,6 +19,7 @@ import io.millrace.storage.file.Durability;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.file.PartlyReadableFile;
+import io.millrace.storage.flush.JournalHead;
 import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.AppendOrigin;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -259,6 +261,23 @@ final class UncleanDiskTest {
 
     run(() -> assertThat(open().metadata().quarantinedJournals()).isNotEmpty());
     live((_, log) -> assertThat(log.damage().isUnresolved()).isTrue());
+  }
+
+  @Test
+  void anInterruptedStartKeepsThatJournalToo() {
+    live((_, log) -> append(log, BATCHES));
+    host.disk().move(LOG, Path.of("/elsewhere"));
+    Path directory = Objects.requireNonNull(LOG.getParent());
+    // The first step of setting a journal aside.
+    run(
+        () -> {
+          JournalHead.Content head = JournalHead.read(host.disk(), directory).orElseThrow();
+          try (JournalHead file = JournalHead.open(host.disk(), directory, head.id())) {
+            file.releaseBefore(Long.MAX_VALUE);
+          }
+        });
+
+    run(() -> assertThat(open().metadata().quarantinedJournals()).isNotEmpty());
   }
 
   @Test
