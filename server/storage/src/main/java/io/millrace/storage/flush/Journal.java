@@ -251,9 +251,12 @@ public final class Journal {
 
   /// Invalidates the other file, durably: in the head, and for a replay without one by erasing its
   /// first frame. All its records must have been forced in their segments.
-  ///
+  public void releaseOther() throws IOException {
+    releaseOther(true);
+  }
+
   /// @param isReusedSoon whether the load is going to overwrite the file, so that it is not erased
-  public void releaseOther(boolean isReusedSoon) throws IOException {
+  void releaseOther(boolean isReusedSoon) throws IOException {
     Half half;
     JournalHead known;
     long firstLive;

@@ -226,7 +226,7 @@ final class JournalReplayTest {
     int lastTurn = 0;
     for (int i = 0; i < 400; i++) {
       if (!journal.hasSpace(true)) {
-        journal.releaseOther(true);
+        journal.releaseOther();
         journal.turn();
         turns++;
         forced = lastTurn; // before the file left at that turn is overwritten
