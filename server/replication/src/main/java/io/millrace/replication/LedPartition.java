@@ -598,7 +598,8 @@ public final class LedPartition implements HostedPartition {
     lock.lock();
     try {
       FollowerProgress follower = inSync.follower(followerId);
-      // Commits resume only when it is near the end, which a throttle could prevent for good.
+      // Commits resume only once this follower is near the log end, which a throttle could prevent
+      // for good.
       boolean isNeeded =
           !hasEnoughReplicas()
               && follower != null
@@ -637,6 +638,11 @@ public final class LedPartition implements HostedPartition {
   /// replica that still has them could become leader.
   public void deleteRecordsBefore(long offset) throws IOException {
     log.advanceLogStartOffset(offset);
+    watchers.notifyWatchers();
+  }
+
+  /// Notifies the fetches after the caller has raised the start of the log, durably.
+  public void announceStart() {
     watchers.notifyWatchers();
   }
 

@@ -14,12 +14,15 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.PartitionKey;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.log.LogHome;
 import io.millrace.storage.log.RemoteLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,8 +110,8 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
       topics.add(topic.name());
       deletions.add(ofTopic);
     }
-    // The first of these writes the checkpoint of a directory for all its partitions.
-    deletions.forEach(ofTopic -> ofTopic.replaceAll(DeleteRecordsHandler::persist));
+    Set<LogHome> checkpointed = new HashSet<>();
+    deletions.forEach(ofTopic -> ofTopic.replaceAll(each -> persist(each, checkpointed)));
     Deadline deadline = clock.deadlineIn(Duration.ofMillis(Math.max(0, request.timeoutMs())));
     return deletions.stream().flatMap(List::stream).allMatch(Deletion::isDone)
         ? new Reply.Now(await(topics, deletions, deadline))
@@ -164,13 +167,21 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     }
   }
 
-  private static Deletion persist(Deletion deletion) {
+  /// One checkpoint covers all partitions of its directory, and visits each of them.
+  private static Deletion persist(Deletion deletion, Set<LogHome> checkpointed) {
     LedPartition partition = deletion.partition;
     if (partition == null) {
       return deletion;
     }
     try {
-      partition.deleteRecordsBefore(deletion.offset);
+      LogHome directory = partition.log().home();
+      // The checkpoint may have missed a log that was closed meanwhile.
+      if (checkpointed.contains(directory) && !partition.log().isOffline()) {
+        partition.announceStart();
+      } else {
+        partition.deleteRecordsBefore(deletion.offset);
+        checkpointed.add(directory);
+      }
       return deletion;
     } catch (IOException e) {
       return failed(deletion.index, partition, deletion.offset, e);
