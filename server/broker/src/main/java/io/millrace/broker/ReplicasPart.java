@@ -28,11 +28,14 @@ import io.millrace.cluster.producer.ClusterProducer;
 import io.millrace.cluster.topics.TopicRequests;
 import io.millrace.host.Host;
 import io.millrace.host.Periodic;
+import io.millrace.listeners.access.ResourceType;
 import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.listeners.metrics.Traffic;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.BatchCheck;
 import io.millrace.listeners.route.Route;
+import io.millrace.metadata.Acl;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.config.BrokerKeys;
@@ -191,8 +194,26 @@ final class ReplicasPart implements Part {
     metrics.onImage(delta);
     if (!delta.before().accessRules().equals(delta.after().accessRules())
         || !delta.before().memberships().equals(delta.after().memberships())) {
-      sessions.closeAll(); // each was authorized when it was created
+      // Each session was authorized when it was created. A follower's new one names all its
+      // partitions, and producers wait meanwhile.
+      if (changesClusterPermissions(delta)) {
+        sessions.closeAll();
+      } else {
+        sessions.closeConsumers();
+      }
     }
+  }
+
+  private static boolean changesClusterPermissions(ImageDelta delta) {
+    // A group may also be among the super users.
+    return !delta.before().memberships().equals(delta.after().memberships())
+        || !clusterAcls(delta.before()).equals(clusterAcls(delta.after()));
+  }
+
+  private static List<Acl> clusterAcls(ClusterImage image) {
+    return image.accessRules().byId().values().stream()
+        .filter(acl -> acl.resourceType() == ResourceType.CLUSTER.id())
+        .toList();
   }
 
   @Override

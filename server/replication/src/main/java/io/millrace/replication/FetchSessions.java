@@ -239,6 +239,18 @@ public final class FetchSessions {
     }
   }
 
+  /// Ends all sessions but those of followers.
+  public void closeConsumers() {
+    lock.lock();
+    try {
+      List.copyOf(slots.values()).stream()
+          .filter(slot -> !slot.session.reader().isReplica())
+          .forEach(slot -> close(slot.session.id()));
+    } finally {
+      lock.unlock();
+    }
+  }
+
   @GuardedBy("lock")
   private boolean evictIdle(long now) {
     Iterator<Map.Entry<Integer, Slot>> oldest = slots.entrySet().iterator();

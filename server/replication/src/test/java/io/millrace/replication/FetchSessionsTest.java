@@ -102,6 +102,19 @@ final class FetchSessionsTest {
     assertThat(fill()).hasSize(MAX);
   }
 
+  @Test
+  void followersKeepTheirSessionsWhenThoseOfConsumersEnd() {
+    FetchSession follower = sessions.create(true, FetchReader.replica(1, 1));
+    FetchSession consumer = sessions.create(true, FetchReader.CONSUMER);
+    FetchSession mirror = sessions.create(true, FetchReader.MIRROR);
+
+    sessions.closeConsumers();
+
+    assertThat(List.of(follower, consumer, mirror))
+        .extracting(FetchSession::isClosed)
+        .containsExactly(false, true, true);
+  }
+
   /// Two fetching replicas trigger each other's notifications, each in the middle of its own fetch.
   @Test
   void newsDoNotWaitForAFetchThatIsReading() {
