@@ -3,6 +3,7 @@ package io.millrace.replication;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.checkpoint.PurgedOffset;
+import io.millrace.storage.file.Durability;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.AbortedTransaction;
@@ -37,35 +38,37 @@ public record FetchedPartition(
   ///   otherwise -1
   /// @param purged for a follower that fetches below it, the log's [PurgedOffset]; otherwise -1
   /// @param gaps for a lagging follower, the lost offsets among the records
+  /// @param needsFlush for a follower, whether the leader's log is in mode `fsync`
   public record Offsets(
       long highWatermark,
       long lastStable,
       long logStart,
       long lost,
       long purged,
-      List<OffsetRange> gaps) {
+      List<OffsetRange> gaps,
+      boolean needsFlush) {
     static final Offsets UNKNOWN = new Offsets(-1, -1, -1);
 
-    Offsets(long highWatermark, long lastStable, long logStart) {
-      this(highWatermark, lastStable, logStart, -1, -1, List.of());
+    public Offsets(long highWatermark, long lastStable, long logStart) {
+      this(highWatermark, lastStable, logStart, -1, -1, List.of(), false);
     }
 
     Offsets withLost(long offset) {
       return offset == lost
           ? this
-          : new Offsets(highWatermark, lastStable, logStart, offset, purged, gaps);
+          : new Offsets(highWatermark, lastStable, logStart, offset, purged, gaps, needsFlush);
     }
 
     Offsets withPurged(long offset) {
       return offset == purged
           ? this
-          : new Offsets(highWatermark, lastStable, logStart, lost, offset, gaps);
+          : new Offsets(highWatermark, lastStable, logStart, lost, offset, gaps, needsFlush);
     }
 
     Offsets withGaps(List<OffsetRange> ranges) {
       return ranges.equals(gaps)
           ? this
-          : new Offsets(highWatermark, lastStable, logStart, lost, purged, ranges);
+          : new Offsets(highWatermark, lastStable, logStart, lost, purged, ranges, needsFlush);
     }
 
     /// Returns the current offsets of a partition, as this object if they are the same. The last
@@ -76,9 +79,13 @@ public record FetchedPartition(
       long committed = partition.highWatermark();
       PartitionLog log = partition.log();
       long start = isForReplica ? log.logStartOffset() : log.firstOffset();
-      return committed == highWatermark && stable == lastStable && start == logStart
+      boolean flushes = isForReplica && log.config().flushing().durability() == Durability.FSYNC;
+      return committed == highWatermark
+              && stable == lastStable
+              && start == logStart
+              && flushes == needsFlush
           ? withLost(-1).withPurged(-1).withGaps(List.of())
-          : new Offsets(committed, stable, start);
+          : new Offsets(committed, stable, start, -1, -1, List.of(), flushes);
     }
   }
 

@@ -10,6 +10,7 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.file.Durability;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.health.DirectoryHealth;
 import io.millrace.storage.log.DeferredFlushes;
@@ -62,6 +63,13 @@ public final class FollowedPartition implements HostedPartition {
   /// The high watermark of the leader, as of its last response. It may be beyond the end of this
   /// log.
   private volatile long leaderHighWatermark = Long.MAX_VALUE;
+
+  /// Whether a reassignment is creating this replica. It may replace one that was flushed long ago.
+  private volatile boolean isCopy;
+
+  /// True for such a copy, and if the leader is in mode `fsync`. This broker may learn of a new
+  /// setting later, or have another `log.durability`.
+  private volatile boolean mustFlush;
 
   private volatile int uncleanEpoch;
   private volatile boolean closed;
@@ -187,7 +195,13 @@ public final class FollowedPartition implements HostedPartition {
   /// Whether the log end offset may be reported to the leader. With `fsync` the log must be flushed
   /// up to there. Also true if the log can no longer be written.
   boolean mayReportEnd() {
-    return log.storedOffset() >= log.logEndOffset() || closed || log.isOffline();
+    return storedOffset() >= log.logEndOffset() || closed || log.isOffline();
+  }
+
+  private long storedOffset() {
+    // In this order, because the flag is set before the records of its response are appended.
+    long stored = log.storedOffset();
+    return mustFlush ? log.flushedOffset() : stored;
   }
 
   /// The leader's high watermark in its last response; `Long.MAX_VALUE` before the first.
@@ -206,6 +220,11 @@ public final class FollowedPartition implements HostedPartition {
   /// Notes that the replica is in the ISR as this role begins.
   public void noteInSync() {
     wasInSync = true;
+  }
+
+  /// Sets whether this replica is among the [PartitionRegistration#copies].
+  public void setCopy(boolean isCopy) {
+    this.isCopy = isCopy;
   }
 
   /// The least that the next throttled fetch requests. It doubles while the lag does not shrink,
@@ -241,7 +260,7 @@ public final class FollowedPartition implements HostedPartition {
   Optional<Position> position() {
     Position position =
         new Position(
-            Math.min(log.storedOffset(), log.logEndOffset()),
+            Math.min(storedOffset(), log.logEndOffset()),
             leaderEpoch,
             lastFetchedEpoch(),
             replica.durableStart());
@@ -265,7 +284,11 @@ public final class FollowedPartition implements HostedPartition {
     DirectoryHealth health = log.home().health();
     health.beginSharedWork();
     try {
-      return takeFromLeader(answer, flushes);
+      Progress progress = takeFromLeader(answer, flushes);
+      if (mustFlush && !hasStopped() && log.config().flushing().durability() != Durability.FSYNC) {
+        log.requestFlush();
+      }
+      return progress;
     } finally {
       health.endSharedWork();
     }
@@ -329,6 +352,7 @@ public final class FollowedPartition implements HostedPartition {
       return truncate(diverging.epoch(), diverging.endOffset());
     }
     leaderHighWatermark = answer.highWatermark();
+    mustFlush = answer.needsFlush() > 0 || isCopy;
     keepWhatLeaderLost(answer);
     noteLost();
     RemoteLog remote = skippable(answer.logStartOffset());
@@ -458,13 +482,18 @@ public final class FollowedPartition implements HostedPartition {
   /// The part that a log leaves to the store if it restarts now.
   private @Nullable RemoteLog skipped(long leaderStart) {
     RemoteLog remote = skippable(leaderStart);
-    return remote == null || remote.skipsLocalRecords() ? remote : remote.upTo(leaderStart);
+    return remote == null || maySkipLocalRecords(remote) ? remote : remote.upTo(leaderStart);
   }
 
   private boolean skipsLocalRecords(RemoteLog remote) {
     return log.logStartOffset() == log.logEndOffset()
         && log.logEndOffset() < remote.endOffset()
-        && remote.skipsLocalRecords();
+        && maySkipLocalRecords(remote);
+  }
+
+  /// A failover may cut a mirrored log within the records that its leader keeps on disk for that.
+  private boolean maySkipLocalRecords(RemoteLog remote) {
+    return remote.skipsLocalRecords() && !isMirrored();
   }
 
   /// Restarts the log where the store ends (KIP-405, KIP-1023). Returns empty if that is not

@@ -124,6 +124,7 @@ final class FetchServer {
             .lastStableOffset(fetched.offsets().lastStable())
             .logStartOffset(fetched.offsets().logStart())
             .purgedOffset(fetched.offsets().purged())
+            .needsFlush(fetched.offsets().needsFlush() ? 1 : -1)
             .records(copy(fetched.records()));
     fetched
         .divergingEpoch()

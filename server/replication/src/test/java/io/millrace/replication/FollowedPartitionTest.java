@@ -11,10 +11,13 @@ import io.millrace.storage.file.Durability;
 import io.millrace.storage.log.DeferredFlushes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How a follower appends, truncates or halts, depending on its leader's response.
 @Timeout(300)
@@ -78,6 +81,26 @@ final class FollowedPartitionTest {
               .isEqualTo(FollowedPartition.Progress.HALTED);
           assertThat(followed.log().logEndOffset()).isEqualTo(6);
           assertThat(followed.position()).as("what comes now is not the leader's").isEmpty();
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void itReportsOnlyFlushedRecordsAsACopyOrToALeaderInModeFsync(boolean isCopy) {
+    logs.run(
+        () -> {
+          var offsets =
+              FetchedPartition.Offsets.UNKNOWN.refreshed(logs.lead(1, Durability.FSYNC), true);
+          assertThat(offsets.needsFlush()).isTrue();
+          FollowedPartition followed =
+              follow(replica(Durability.REPLICATED), 4, PartitionRegistration.NEVER);
+          followed.setCopy(isCopy);
+          take(followed, answer(0).needsFlush(isCopy ? -1 : 1).records(records(0, 4, 5)).build());
+          assertThat(followed.position().orElseThrow().fetchOffset()).isZero();
+
+          logs.host.clock().sleep(Duration.ofSeconds(1));
+          assertThat(followed.log().flushedOffset()).isEqualTo(5);
+          assertThat(followed.position().orElseThrow().fetchOffset()).isEqualTo(5);
         });
   }
 

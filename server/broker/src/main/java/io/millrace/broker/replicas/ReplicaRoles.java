@@ -97,13 +97,16 @@ public final class ReplicaRoles {
   /// Makes a replica follow the leader of its partition, or notifies a follower of changes within
   /// its epoch.
   void follow(TopicPartition name, Replica replica, PartitionRegistration registration) {
+    boolean isCopy = registration.copies().contains(brokerId());
     Optional<FollowedPartition> followed = partitions.findFollowed(name);
     if (followed.isPresent() && followed.get().leaderEpoch() == registration.leaderEpoch()) {
       followed.get().update(registration);
+      followed.get().setCopy(isCopy);
       return;
     }
     end(name);
     FollowedPartition partition = new FollowedPartition(replica, registration);
+    partition.setCopy(isCopy);
     if (registration.isr().contains(brokerId())) {
       partition.noteInSync();
     }

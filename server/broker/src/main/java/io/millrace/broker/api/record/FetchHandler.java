@@ -327,6 +327,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             .logStartOffset(fetched.offsets().logStart())
             .lostOffset(fetched.offsets().lost())
             .purgedOffset(fetched.offsets().purged())
+            .needsFlush(fetched.offsets().needsFlush() ? 1 : -1)
             .preferredReadReplica(fetched.preferredReadReplica())
             .records(fetched.records());
     if (!fetched.offsets().gaps().isEmpty()) {
