@@ -39,6 +39,13 @@ public record FetchPosition(
     return new FetchPosition(offset, maxBytes, currentLeaderEpoch, -1, logStartOffset);
   }
 
+  FetchPosition withMaxBytes(int bytes) {
+    return bytes == maxBytes
+        ? this
+        : new FetchPosition(
+            fetchOffset, bytes, currentLeaderEpoch, lastFetchedEpoch, logStartOffset);
+  }
+
   FetchPosition withLogStartOffset(long offset) {
     return new FetchPosition(fetchOffset, maxBytes, currentLeaderEpoch, lastFetchedEpoch, offset);
   }

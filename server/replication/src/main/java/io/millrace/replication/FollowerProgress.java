@@ -11,8 +11,19 @@ final class FollowerProgress {
   private long startOffset;
   private long brokerEpoch = -1;
 
-  /// When the follower last had all records of the leader.
+  /// The follower has all records that the leader had at this time.
   private long caughtUpNanos;
+
+  /// An end of the leader's log that the follower has yet to reach, and its time. Producers may
+  /// keep more in flight than a response holds, so that a healthy follower is never near the end.
+  private long targetOffset = UNKNOWN;
+
+  private long targetNanos;
+
+  /// The follower has been within a response of the end, as of `nearEndNanos`.
+  private boolean wasNearEnd;
+
+  private long nearEndNanos;
 
   private long fetchedNanos;
   private long leaderEndWhenFetched;
@@ -23,6 +34,7 @@ final class FollowerProgress {
     this.brokerId = brokerId;
     this.caughtUpNanos = caughtUpNanos;
     this.fetchedNanos = caughtUpNanos;
+    this.targetNanos = caughtUpNanos;
     this.leaderEndWhenFetched = Long.MAX_VALUE;
   }
 
@@ -55,10 +67,15 @@ final class FollowerProgress {
       forgetLastFetch();
     }
     keepsUp = fetchOffset >= Math.min(leaderEnd, leaderEndWhenFetched);
-    if (fetchOffset >= leaderEnd) {
-      caughtUp(nowNanos);
-    } else if (fetchOffset >= leaderEndWhenFetched) {
-      caughtUp(fetchedNanos);
+    if (keepsUp) {
+      wasNearEnd = true;
+      nearEndNanos = fetchOffset >= leaderEnd ? nowNanos : fetchedNanos;
+      caughtUp(nearEndNanos);
+    }
+    if (fetchOffset >= targetOffset) {
+      caughtUp(targetNanos);
+      targetOffset = leaderEnd;
+      targetNanos = nowNanos;
     }
     endOffset = fetchOffset;
     startOffset = logStartOffset;
@@ -78,6 +95,7 @@ final class FollowerProgress {
   /// For a follower that has restarted or left the ISR, and may have missed many records since.
   void forgetLastFetch() {
     keepsUp = false;
+    wasNearEnd = false;
     leaderEndWhenFetched = Long.MAX_VALUE;
   }
 
@@ -93,6 +111,12 @@ final class FollowerProgress {
     if (atNanos - caughtUpNanos > 0) {
       caughtUpNanos = atNanos;
     }
+  }
+
+  /// Whether the follower is at the end, or was near it within `maxLagNanos` and has not been away
+  /// since.
+  boolean wasNearEnd(long leaderEnd, long nowNanos, long maxLagNanos) {
+    return endOffset == leaderEnd || (wasNearEnd && nowNanos - nearEndNanos <= maxLagNanos);
   }
 
   /// Whether the follower has all records of the leader, or had them within `maxLagNanos`.

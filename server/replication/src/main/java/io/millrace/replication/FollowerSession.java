@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - A *seek* makes the leader read from the end of this log, once. It is Kafka's fetch.
 /// - A *report* tells how far the records are stored, and lets the leader send further ones as they
-///   come. It needs a stream, and a replica that has caught up.
+///   come. It needs a stream.
 ///
 /// A leader of an earlier version grants no stream. Each request then has one response, and the
 /// next request waits for the flush of its records.
@@ -288,7 +288,7 @@ final class FollowerSession {
     }
     if (slot.seekEpoch != FollowerSlot.NEEDS_SEEK && isStream) {
       slot.told = position;
-      long window = slot.partition.isBehind() ? 1 : WINDOW_RESPONSES * options.partitionMaxBytes();
+      long window = seeksEachResponse(slot) ? 1 : WINDOW_RESPONSES * options.partitionMaxBytes();
       next.add(slot, position, options.partitionMaxBytes(), Math.max(1, window));
       return false;
     }
@@ -304,6 +304,14 @@ final class FollowerSession {
     }
     pause(slot);
     return false;
+  }
+
+  /// A throttle paces seeks. In the old records of a compacted log many responses begin after a
+  /// gap, and would be sent twice.
+  private boolean seeksEachResponse(FollowerSlot slot) {
+    FollowedPartition partition = slot.partition;
+    return partition.isBehind()
+        && (throttles.of(partition) != null || partition.log().config().retention().isCompacting());
   }
 
   private void pause(FollowerSlot slot) {
@@ -448,7 +456,7 @@ final class FollowerSession {
       flushing.add(slot);
       flushingUntil = Deadline.after(now, MAX_FLUSH_WAIT);
     }
-    if (!isStream || !isContiguous || slot.partition.isBehind()) {
+    if (!isStream || !isContiguous || seeksEachResponse(slot)) {
       needSeek(slot);
     } else if (slot.partition.mayReportEnd()) {
       markDue(slot); // Otherwise its flush does that.

@@ -199,7 +199,7 @@ final class InSyncReplicas {
 
   private boolean mayJoin(FollowerProgress follower, long leaderEnd, long now) {
     return follower.endOffset() != FollowerProgress.UNKNOWN
-        && follower.isCaughtUp(leaderEnd, now, maxLagNanos)
+        && follower.wasNearEnd(leaderEnd, now, maxLagNanos)
         && isEligible(follower);
   }
 
@@ -260,7 +260,7 @@ final class InSyncReplicas {
   /// committed, the high watermark can be far behind the records acknowledged with `acks=1`.
   private boolean isNearEnd(FollowerProgress follower, long leaderEnd, long now) {
     return follower.endOffset() >= leaderEnd
-        || (follower.keepsUp() && follower.isCaughtUp(leaderEnd, now, maxLagNanos));
+        || (follower.keepsUp() && follower.wasNearEnd(leaderEnd, now, maxLagNanos));
   }
 
   private boolean isLagging(int brokerId, long leaderEnd, long now) {

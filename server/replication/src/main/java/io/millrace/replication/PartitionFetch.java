@@ -117,6 +117,10 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     }
     boolean wasOpen = window.isOpen();
     window.onReport(report.fetchOffset(), report.windowBytes());
+    if (report.windowBytes() > 1) {
+      // The follower's last seek may have been a probe of one batch, or throttled.
+      position = position.withMaxBytes(report.maxBytes());
+    }
     if (isUnreported) {
       // The position is not checked yet. Its read will report it.
       position = position.withLogStartOffset(report.logStartOffset());

@@ -78,6 +78,72 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
         });
   }
 
+  @Test
+  void aStreamThatBeganWithAProbeOfOneBatchSendsWholeResponses() {
+    logs.run(
+        () -> {
+          LedPartition led = lead(Durability.REPLICATED, 1, 0, 1);
+          for (int i = 0; i < 4; i++) {
+            led.append(logs.batch(1, 10));
+          }
+          Partitions partitions = new Partitions();
+          partitions.add(led);
+          FetchSession stream =
+              new FetchSessions(logs.host, 1, partitions, _ -> ErrorCode.NONE)
+                  .create(true, FetchReader.replica(1, 101).withStream(true));
+
+          assertThat(next(stream, new FetchPosition(0, 1, EPOCH, -1, 0))).containsExactly(0L);
+          assertThat(next(stream, new FetchPosition(1, 1 << 20, EPOCH, EPOCH, 0, 4 << 20)))
+              .containsExactly(1L, 2L, 3L);
+        });
+  }
+
+  private static List<Long> next(FetchSession stream, FetchPosition position) throws IOException {
+    stream.update(Map.of(PartitionKey.byId(SimulatedLogs.TOPIC_ID, 0), position), List.of());
+    var limits = new FetchLimits(IsolationLevel.READ_UNCOMMITTED, 1, 1 << 20, true);
+    try (var records = stream.poll(limits).orElseThrow().getFirst().records()) {
+      return SimulatedLogs.baseOffsets(records);
+    }
+  }
+
+  @Test
+  void commitsDoNotWaitForAFollowerThatHasJustReturned() {
+    logs.run(
+        () -> {
+          LedPartition led = lead(Durability.REPLICATED, 2, 0, 1, 2);
+          fetch(led, 2, 0);
+          partitionEpoch++;
+          fenced.add(2);
+          led.update(registration(0, 1), 2);
+          led.append(logs.batch(100, 10));
+          fetch(led, 1, 100);
+          fenced.clear();
+
+          fetch(led, 2, 10);
+          led.append(logs.batch(10, 10));
+          fetch(led, 1, 110);
+
+          assertThat(led.highWatermark()).isEqualTo(110);
+        });
+  }
+
+  @Test
+  void aFollowerThatStaysTwoSecondsBehindIsInSync() {
+    logs.run(
+        () -> {
+          LedPartition led = lead(Durability.REPLICATED, 2, 0, 1);
+          led.append(logs.batch(10, 10));
+          for (int second = 0; second < 30; second++) {
+            led.append(logs.batch(10, 10));
+            fetch(led, 1, 10L * second);
+            logs.host.clock().sleep(Duration.ofSeconds(1));
+            led.reviewReplicas();
+          }
+
+          assertThat(proposals).isEmpty();
+        });
+  }
+
   /// Broker 0 is the only replica in sync.
   private PartitionRegistration moving(List<Integer> replicas, int copy) {
     return new PartitionRegistration(
