@@ -35,6 +35,7 @@ import io.millrace.metadata.controller.partition.ElectLeaders.ElectionType;
 import io.millrace.metadata.controller.partition.Moved;
 import io.millrace.metadata.controller.partition.RetryElections;
 import io.millrace.metadata.controller.partition.SetBrokerMode;
+import io.millrace.metadata.controller.partition.Unpin;
 import io.millrace.metadata.controller.topic.CreatePartitions;
 import io.millrace.metadata.controller.topic.CreatePartitions.MorePartitions;
 import io.millrace.metadata.controller.topic.CreateTopics.ManualAssignment;
@@ -52,6 +53,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Elections, ISRs, reassignments and features, decision by decision: one partition on brokers 1, 2
 /// and 3 of five, with `min.insync.replicas` 2.
@@ -484,6 +487,14 @@ class PartitionDecisionsTest {
   }
 
   @Test
+  void aSecondMoveDoesNotDropTheOnlyCompleteReplica() {
+    set("unclean.leader.election.enable", "true");
+    moveUntilOnlyTheNewReplicaIsLeft();
+
+    assertThat(reassign(List.of(5, 2, 3), true)).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+  }
+
+  @Test
   void noReassignmentDropsTheLastKnownLeader() {
     set("durability", "replicated");
     moveUntilOnlyTheNewReplicaIsLeft();
@@ -500,13 +511,31 @@ class PartitionDecisionsTest {
   }
 
   @Test
-  void anUncleanElectionTakesTheBalancersCopyOnlyByOrder() {
+  void noCancellationDropsTheLeaderForAnEligibleReplicaThatIsDown() {
+    assertThat(reassign(List.of(1), true)).isEqualTo(ErrorCode.NONE);
+    assertThat(reassign(List.of(1, 2, 3), true)).isEqualTo(ErrorCode.NONE);
+    assertThat(propose(proposal(1, 2))).isEqualTo(ErrorCode.NONE);
+    fence(1);
+    assertThat(partition().elr()).containsExactly(1);
+
+    assertThat(reassign(null, true)).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+    assertThat(reassign(List.of(1), true)).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
+    assertThat(submit(new SetBrokerMode(3, BrokerMode.DRAINING))).isEqualTo(Outcome.DONE);
+
+    assertThat(partition().leader()).isEqualTo(2);
+  }
+
+  /// The move is the balancer's, or one of `cluster replicate`.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anUncleanElectionTakesAnUnpinnedCopyOnlyByOrder(boolean isBalancing) {
+    submit(new Unpin("t"));
     set("unclean.leader.election.enable", "true");
     submit(
         new AlterPartitionReassignments(
             List.of(new ReassignPartition("t", 0, List.of(4, 2, 3))),
             true,
-            new Placement(false, true, true)));
+            new Placement(false, isBalancing, isBalancing)));
     List.of(2, 3, 1).forEach(this::fence);
     assertThat(partition().hasLeader()).isFalse();
 

@@ -87,7 +87,9 @@ public record AlterPartitionReassignments(
     List<Integer> removing = minus(original, target);
     List<Integer> replicas = new ArrayList<>(target);
     replicas.addAll(removing);
-    if (!change.rules().allowsUncleanElection() && loses(change, replicas)) {
+    // Unclean elections give records up to get a leader, not to drop one.
+    if ((partition.hasLeader() || !change.rules().allowsUncleanElection())
+        && loses(change, replicas)) {
       return invalid(
           "Only %s are in sync, and the assignment of partition %d keeps too few of them"
               .formatted(partition.isr(), wanted.partition()));
@@ -160,8 +162,9 @@ public record AlterPartitionReassignments(
     boolean isNoneComplete = partition.isr().isEmpty() && partition.elr().isEmpty();
     return isNoneComplete
         ? !replicas.containsAll(partition.lastKnownElr())
-        : !PartitionChange.keepsEnough(
-            partition.isr(), partition.elr(), replicas, change.rules().minIsr());
+        : change.keepsOnlyOfflineCopies(replicas)
+            || !PartitionChange.keepsEnough(
+                partition.isr(), partition.elr(), replicas, change.rules().minIsr());
   }
 
   private static List<Integer> minus(List<Integer> list, List<Integer> out) {

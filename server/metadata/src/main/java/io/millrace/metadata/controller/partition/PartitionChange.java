@@ -207,6 +207,13 @@ public final class PartitionChange {
     return complete.size() >= wanted;
   }
 
+  /// Whether `target` drops a complete replica, and keeps no active one that is in sync. A broker
+  /// that is down may have lost its disk.
+  boolean keepsOnlyOfflineCopies(List<Integer> target) {
+    return !(target.containsAll(isr) && target.containsAll(elr))
+        && isr.stream().filter(target::contains).noneMatch(this::isActive);
+  }
+
   /// Applies rule 2.
   private void keepActive() {
     List<Integer> active = without(isr, broker -> !isActive(broker));
@@ -301,10 +308,10 @@ public final class PartitionChange {
     isElectedUncleanly = true;
   }
 
-  /// A replica that is still being copied comes last. The balancer's needs an operator's order:
-  /// nobody has asked for that move, and without it a restart of the only replica loses nothing.
+  /// A replica that is still being copied comes last. Unless an operator has pinned the partition,
+  /// it needs an ordered election: without that copy, a restart of the only replica loses nothing.
   private Optional<Integer> uncleanCandidate() {
-    boolean allowsCopy = isUncleanOrdered || !placement.isBalancing();
+    boolean allowsCopy = isUncleanOrdered || (placement.isPinned() && !placement.isBalancing());
     return firstActive(without(replicas, reassignment.adding()::contains))
         .or(() -> allowsCopy ? firstActive(replicas) : Optional.empty());
   }
