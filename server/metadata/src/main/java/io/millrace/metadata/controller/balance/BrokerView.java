@@ -6,7 +6,8 @@ import io.millrace.metadata.DiskUse;
 ///
 /// @param rack empty if it has none
 /// @param maxReplicas up to how many replicas it takes new ones
-public record BrokerView(int id, String rack, Role role, int maxReplicas, DiskUse disk) {
+public record BrokerView(
+    int id, String rack, Role role, int maxReplicas, DiskUse disk, boolean isDown) {
   public enum Role {
     /// Gives and takes replicas.
     AVAILABLE,

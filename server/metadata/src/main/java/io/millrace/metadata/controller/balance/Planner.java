@@ -70,7 +70,10 @@ public final class Planner {
     // A node's own slots lack those that are leaving it already.
     List<Slot> stalled =
         layout.slots.stream()
-            .filter(slot -> slot.before.isReassigning() && !slot.before.hasLeader())
+            .filter(
+                slot ->
+                    slot.before.isReassigning()
+                        && (!slot.before.hasLeader() || awaitsAbsentBroker(slot)))
             .toList();
     for (Node from : layout.nodes) {
       if (from.is(role)) {
@@ -82,8 +85,19 @@ public final class Planner {
     }
   }
 
+  private static boolean awaitsAbsentBroker(Slot slot) {
+    return slot.replicas.stream()
+        .anyMatch(node -> node.view.isDown() && slot.before.adding().contains(node.id()));
+  }
+
   private void evacuate(Slot slot, Node from, Goal goal) {
     if (slot.before.isReassigning() && slot.before.hasLeader()) {
+      if (awaitsAbsentBroker(slot)) {
+        noteStuck(
+            from,
+            slot,
+            "are being reassigned to a broker that is down: start it, or choose others with 'millrace cluster move'");
+      }
       return;
     }
     if (!slot.before.hasLeader()) {

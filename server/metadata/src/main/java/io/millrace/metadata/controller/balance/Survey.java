@@ -103,7 +103,8 @@ final class Survey {
             broker.flatMap(Broker::rack).orElse(""),
             role,
             isImpaired ? 0 : storage.maxPartitions(),
-            disks.getOrDefault(id, DiskUse.UNKNOWN)));
+            disks.getOrDefault(id, DiskUse.UNKNOWN),
+            broker.filter(Broker::isActive).isEmpty()));
   }
 
   private void add(String topic, int index, Partition partition) {

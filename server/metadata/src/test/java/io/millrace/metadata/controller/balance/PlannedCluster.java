@@ -87,7 +87,8 @@ final class PlannedCluster {
                         racks.getOrDefault(id, ""),
                         roles.getOrDefault(id, Role.AVAILABLE),
                         Integer.MAX_VALUE,
-                        disk(id)))
+                        disk(id),
+                        roles.get(id) == Role.LOST))
             .toList();
     return Planner.plan(
         topics.values(), brokers, new Planner.Options(EnumSet.allOf(Goal.class), 80, unfinished));

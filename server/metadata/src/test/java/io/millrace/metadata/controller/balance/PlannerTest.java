@@ -106,6 +106,29 @@ final class PlannerTest {
   }
 
   @Test
+  void anOperatorsMoveToABrokerThatIsDownIsNamed() {
+    cluster.addBrokers(3, _ -> "");
+    cluster.addTopic("a", 0, _ -> List.of());
+    Partition growing =
+        new Partition(
+            List.of(0, 1),
+            List.of(),
+            new Partition.Reassignment(List.of(), List.of(1)),
+            new Partition.InSync(List.of(0), List.of(), List.of()),
+            Partition.Leadership.first(0),
+            0,
+            -1,
+            Placement.FREE);
+    cluster.topics.put("a", cluster.topic("a").with(0, growing));
+    cluster.roles.put(0, Role.DRAINING);
+    cluster.roles.put(1, Role.RESTING);
+    assertThat(cluster.plan().problems()).isEmpty();
+
+    cluster.roles.put(1, Role.LOST);
+    assertThat(cluster.plan().problems().get(0)).singleElement().asString().contains("is down");
+  }
+
+  @Test
   void aPinnedPartitionMovesOnlyOffALostBroker() {
     cluster.addBrokers(4, _ -> "");
     cluster.addTopic("a", 9, _ -> List.of(0, 1));
