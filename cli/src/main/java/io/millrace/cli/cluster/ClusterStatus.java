@@ -47,6 +47,11 @@ final class ClusterStatus extends AdminCommand {
     LossTable losses = new LossTable();
     DirectoryTable directories = new DirectoryTable();
     askBrokers(client, cluster, losses, directories);
+    // The list of brokers omits those that lack the listener of this command.
+    report
+        .nodesInSync()
+        .filter(node -> cluster.brokers().stream().noneMatch(each -> each.brokerId() == node))
+        .forEach(losses::addUnknown);
     out.printf(
         "cluster %s: %s, %d brokers%n%n",
         cluster.clusterId(), quorum.summary(), cluster.brokers().size());

@@ -64,18 +64,19 @@ final class Drain extends AdminCommand {
       return;
     }
     client.discoverBrokers();
-    drain(client, retries(), broker, out);
+    retries().run(() -> client.setMode(broker, BrokerMode.DRAINING));
+    awaitEmpty(client, retries(), broker, out);
     out.printf(
         "broker %d holds nothing, and gets no new replicas: 'millrace cluster remove %d' takes it out of the cluster%n",
         broker, broker);
   }
 
-  private static void cancel(ClusterOperations client, int broker, PrintWriter out)
-      throws IOException {
+  private void cancel(ClusterOperations client, int broker, PrintWriter out)
+      throws IOException, InterruptedException {
     boolean wasInMaintenance =
-        client.cluster().brokers().stream()
-            .anyMatch(
-                each -> each.brokerId() == broker && each.mode() == BrokerMode.MAINTENANCE.id());
+        BrokerState.find(client, retries(), broker)
+            .filter(each -> each.mode() == BrokerMode.MAINTENANCE)
+            .isPresent();
     client.setMode(broker, BrokerMode.NORMAL);
     out.printf("broker %d takes replicas again%n", broker);
     if (wasInMaintenance) {
@@ -87,8 +88,7 @@ final class Drain extends AdminCommand {
   /// Says what a drain will do.
   static String describe(ClusterOperations client, Retries retries, int broker)
       throws IOException, InterruptedException {
-    var brokers = client.cluster().brokers();
-    if (brokers.stream().noneMatch(each -> each.brokerId() == broker)) {
+    if (BrokerState.find(client, retries, broker).isEmpty()) {
       throw new IOException("there is no broker " + broker);
     }
     // The balancer also counts the topics that the user may not describe.
@@ -97,15 +97,14 @@ final class Drain extends AdminCommand {
             ? find(retries.get(() -> client.balance(0)), broker)
                 .map(BalancedBroker::replicas)
                 .orElse(0)
-            : new DrainPlan(broker, brokers, client.topics(), Set.of()).held();
+            : new DrainPlan(broker, client.cluster().brokers(), client.topics(), Set.of()).held();
     return "drain broker %d, moving %,d %s to other brokers"
         .formatted(broker, replicas, replicas == 1 ? "replica" : "replicas");
   }
 
   /// Returns when the broker holds nothing.
-  static void drain(ClusterOperations client, Retries retries, int broker, PrintWriter out)
+  static void awaitEmpty(ClusterOperations client, Retries retries, int broker, PrintWriter out)
       throws IOException, InterruptedException {
-    retries.run(() -> client.setMode(broker, BrokerMode.DRAINING));
     int before = -1;
     int problemPolls = 0;
     for (int stuckPolls = 0; ; Retries.pause()) {

@@ -10,8 +10,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Summarizes the health of all partitions: which are impaired and since when, and the load of each
 /// node.
@@ -73,6 +75,13 @@ final class PartitionReport {
       long sinceMs = partition.sinceMs();
       impaired.add(new Impaired(name, leader, isr, missing, minIsr, sinceMs));
     }
+  }
+
+  /// The nodes that have a replica in sync.
+  IntStream nodesInSync() {
+    return loads.entrySet().stream()
+        .filter(each -> each.getValue().replicas > each.getValue().outOfSync)
+        .mapToInt(Map.Entry::getKey);
   }
 
   Load load(int node) {

@@ -3,8 +3,8 @@ package io.millrace.cli.cluster;
 import io.millrace.client.admin.DeletedTopic;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.BrokerMode;
-import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeQuorumResponse;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,55 +47,80 @@ final class Remove extends AdminCommand {
       throws IOException, InterruptedException {
     Retries retries = retries();
     client.discoverBrokers();
-    Optional<DescribeClusterResponse.DescribeClusterBroker> broker = broker(client.cluster());
+    Optional<BrokerState> broker = BrokerState.find(client, retries, node);
     DescribeQuorumResponse.PartitionData quorum = retries.get(() -> quorum(client));
     boolean isVoter = replica(quorum.currentVoters()).isPresent();
-    boolean isListed = broker.isPresent() || isVoter || replica(quorum.observers()).isPresent();
+    boolean isInQuorum = isVoter || replica(quorum.observers()).isPresent();
     if (isVoter && quorum.currentVoters().size() == 1) {
       throw new IOException(
           "node %d is the only voter: add another with 'millrace cluster add-voter' first"
               .formatted(node));
     }
-    boolean isRemoved =
-        broker
-            .filter(
-                each ->
-                    BrokerMode.forId(each.mode()).orElse(BrokerMode.NORMAL) == BrokerMode.REMOVED)
-            .isPresent();
-    boolean needsDrain = broker.isPresent() && !isRemoved;
+    boolean needsDrain = broker.filter(each -> each.mode() != BrokerMode.REMOVED).isPresent();
     if (needsDrain) {
       warnOfDeletedTopics(client, out);
     }
     if (!confirmation.confirm(
         () ->
-            isListed
+            broker.isPresent() || isInQuorum
                 ? describe(client, quorum, needsDrain)
                 : "unregister node %d, if it is a stopped controller: no broker or voter has this id"
                     .formatted(node))) {
       return;
     }
+    boolean isBroker = needsDrain ? tryStartDrain(client, retries, out) : broker.isPresent();
+    boolean isListed = isBroker || isInQuorum;
     // A controller whose vote was taken may have only its registration, which brokers do not list.
     if (!isListed && !retries.get(() -> client.unregisterController(node))) {
       throw new IOException("there is no node " + node);
     }
-    if (needsDrain) {
-      Drain.drain(client, retries, node, out);
+    if (isBroker) {
+      // An undelete can give replicas back to a broker whose removal was interrupted.
+      Drain.awaitEmpty(client, retries, node, out);
     }
-    if (isVoter) {
-      retries.run(() -> client.removeVoter(node));
-      out.println(RemoveVoter.outcome(client, node, RemoveVoter.voters(quorum)));
-      out.flush();
-    }
-    if (!isListed || (isVoter && broker.filter(each -> each.isFenced()).isEmpty())) {
+    // Somebody may have made it a voter during the drain.
+    boolean wasVoter = takeVote(client, retries, out);
+    if (!isListed || (wasVoter && broker.filter(BrokerState::isFenced).isEmpty())) {
       awaitObserver(client, retries);
     }
-    if (broker.isPresent()) {
+    if (isBroker) {
       retries.run(() -> client.setMode(node, BrokerMode.REMOVED));
     }
-    awaitStop(client, retries, broker.isPresent(), out);
+    awaitStop(client, retries, isBroker, out);
     retries.run(() -> client.removeVoter(node));
     retries.run(() -> client.unregister(node));
     out.printf("node %d is removed%n", node);
+  }
+
+  /// Returns false if the node is no voter.
+  private boolean takeVote(ClusterOperations client, Retries retries, PrintWriter out)
+      throws IOException, InterruptedException {
+    DescribeQuorumResponse.PartitionData quorum = retries.get(() -> quorum(client));
+    if (replica(quorum.currentVoters()).isEmpty()) {
+      return false;
+    }
+    retries.run(() -> client.removeVoter(node));
+    out.println(RemoveVoter.outcome(client, node, RemoveVoter.voters(quorum)));
+    out.flush();
+    return true;
+  }
+
+  /// Returns false for a broker that was unregistered already, while partitions still name it.
+  private boolean tryStartDrain(ClusterOperations client, Retries retries, PrintWriter out)
+      throws IOException, InterruptedException {
+    try {
+      retries.run(() -> client.setMode(node, BrokerMode.DRAINING));
+      return true;
+    } catch (ClusterOperations.RefusedException e) {
+      if (e.error() != ErrorCode.BROKER_ID_NOT_REGISTERED) {
+        throw e;
+      }
+      out.printf(
+          "broker %d was unregistered already, and cannot be drained: 'millrace cluster status' lists the partitions that miss it, and 'millrace cluster move' assigns them to others%n",
+          node);
+      out.flush();
+      return false;
+    }
   }
 
   private void warnOfDeletedTopics(ClusterOperations client, PrintWriter out) {
@@ -161,11 +186,6 @@ final class Remove extends AdminCommand {
     return replica(quorum.observers())
         .filter(each -> leaderNow - each.lastFetchTimestamp() < SILENCE_MS)
         .isPresent();
-  }
-
-  private Optional<DescribeClusterResponse.DescribeClusterBroker> broker(
-      DescribeClusterResponse cluster) {
-    return cluster.brokers().stream().filter(each -> each.brokerId() == node).findFirst();
   }
 
   private Optional<DescribeQuorumResponse.ReplicaState> replica(

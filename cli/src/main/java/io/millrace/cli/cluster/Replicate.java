@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.DescribeBalanceResponse.BalancedBroker;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,6 +18,8 @@ import picocli.CommandLine.Option;
         "Raises every partition to a minimum replication factor, and waits until they are in sync.",
     mixinStandardHelpOptions = true)
 final class Replicate extends AdminCommand {
+  private static final int MAX_HIDDEN_POLLS = 10;
+
   @Option(
       names = "--factor",
       required = true,
@@ -39,10 +42,17 @@ final class Replicate extends AdminCommand {
         throw new IOException(
             "only %d brokers run, which is too few for %d replicas".formatted(running, factor));
       }
+      long staying = cluster.brokers().stream().filter(Successors::takesReplicas).count();
+      if (staying < factor) {
+        throw new IOException(
+            "only %d running brokers are not draining, which is too few for %d replicas: add a broker, or cancel the drain"
+                .formatted(staying, factor));
+      }
       Set<TopicPartition> inProgress = reassignments.inProgress();
       ReplicatePlan plan =
           new ReplicatePlan(factor, cluster.brokers(), client.topics(), inProgress);
       if (plan.lacking() == 0) {
+        requireNoHiddenReplicas(client);
         out.printf("every partition has at least %d replicas in sync%n", factor);
         return;
       }
@@ -58,6 +68,34 @@ final class Replicate extends AdminCommand {
       }
       reassignments.order(plan.targets());
       reassignments.pause();
+    }
+  }
+
+  /// The balancer also counts the topics that the user may not describe. Its count differs for a
+  /// moment while a topic is created or moved.
+  private void requireNoHiddenReplicas(ClusterOperations client)
+      throws IOException, InterruptedException {
+    if (!client.hasBalancer() || !client.isRestricted()) {
+      return;
+    }
+    for (int polls = 1; ; polls++) {
+      int all =
+          retries().get(() -> client.balance(0)).brokers().stream()
+              .mapToInt(BalancedBroker::replicas)
+              .sum();
+      int visible =
+          client.topics().stream()
+              .flatMap(topic -> topic.partitions().stream())
+              .mapToInt(each -> each.replicaNodes().size())
+              .sum();
+      if (all <= visible) {
+        return;
+      } else if (polls == MAX_HIDDEN_POLLS) {
+        throw new IOException(
+            "%d replicas belong to topics that this user may not describe, which were left as they are: run the command as a user with DESCRIBE on all topics"
+                .formatted(all - visible));
+      }
+      Retries.pause();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
 import java.util.Collection;
@@ -20,18 +21,23 @@ final class Successors {
   /// The replica count of each broker, including planned replicas.
   private final Map<Integer, Integer> loads = new HashMap<>();
 
-  /// @param brokers the candidates; fenced brokers are not chosen
+  /// @param brokers the candidates; those that are fenced or leaving are not chosen
   Successors(
       Collection<DescribeClusterBroker> brokers,
       List<DescribeTopicPartitionsResponseTopic> topics) {
     this.brokers =
         brokers.stream()
-            .filter(broker -> !broker.isFenced())
+            .filter(Successors::takesReplicas)
             .sorted(Comparator.comparingInt(DescribeClusterBroker::brokerId))
             .toList();
     for (DescribeTopicPartitionsResponseTopic topic : topics) {
       topic.partitions().forEach(partition -> partition.replicaNodes().forEach(this::count));
     }
+  }
+
+  static boolean takesReplicas(DescribeClusterBroker broker) {
+    return !broker.isFenced()
+        && BrokerMode.forId(broker.mode()).filter(BrokerMode::isLeaving).isEmpty();
   }
 
   private void count(int broker) {

@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
@@ -98,6 +99,7 @@ final class PlacementPlansTest {
     brokers.add(broker(2, null).build());
     brokers.add(broker(3, null).build());
     brokers.add(broker(4, null).isFenced(true).build());
+    brokers.add(broker(5, null).mode(BrokerMode.DRAINING.id()).build());
 
     ReplicatePlan plan =
         new ReplicatePlan(

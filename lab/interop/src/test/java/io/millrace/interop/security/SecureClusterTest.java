@@ -7,6 +7,7 @@ import io.millrace.bench.Tool;
 import io.millrace.bench.peer.Repository;
 import io.millrace.interop.BrokerProcessExtension;
 import io.millrace.interop.KafkaTools;
+import io.millrace.interop.Shell;
 import io.millrace.interop.TestCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -161,6 +166,37 @@ final class SecureClusterTest {
     }
     assertThat(kcat("alice-secret").orFail().output().lines()).hasSize(sent.size());
     assertThat(kcat("wrong").exitCode()).isNotZero();
+  }
+
+  @Test
+  void replicateGivesNoAllClearForTopicsThatItCannotSee() throws Exception {
+    tool("org.apache.kafka.tools.TopicCommand", "--create", "--topic", "hidden");
+    Shell shell = new Shell(folder, cluster.bootstrap());
+    Files.write(
+        folder.resolve("ops.properties"),
+        login("ops", "ops-secret").entrySet().stream().map(String::valueOf).toList());
+    try (Admin admin = Admin.create(login("admin", "admin-secret"))) {
+      var scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
+      admin
+          .alterUserScramCredentials(
+              List.of(new UserScramCredentialUpsertion("ops", scram, "ops-secret")))
+          .all()
+          .get();
+    }
+    tool(
+        "org.apache.kafka.tools.AclCommand",
+        "--add",
+        "--allow-principal",
+        "User:ops",
+        "--operation",
+        "Alter",
+        "--cluster");
+
+    Shell.Result result =
+        shell.run("millrace cluster replicate --factor 3 --command-config ops.properties");
+
+    assertThat(result.err()).contains("topics that this user may not describe");
+    assertThat(result.exitCode()).isOne();
   }
 
   private static Tool kcat(String password) throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.interop.BrokerProcessExtension;
 import io.millrace.interop.Shell;
 import io.millrace.interop.TestCluster;
+import io.millrace.nodes.FreePorts;
 import io.millrace.nodes.NodeAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,10 +94,48 @@ final class NodeCommandsTest {
       assertDone(atTerminal(shell, "drain 3 && true", "n"), "broker 3 holds nothing");
       assertDone(atTerminal(shell, "remove 3", "y"), "node 3 is removed");
       assertDone(shell.run("millrace topic delete orders --yes"), "orders");
-      Shell.Result removed = atTerminal(shell, "remove 2 --yes", "n");
+      assertDone(shell.run("millrace cluster remove-voter 2"), "voters left: 1");
+      Shell.Result removed =
+          confirmAfter(shell, "remove 2", "add-voter --voter 2@" + cluster.controllerAddress(2));
       assertDone(removed, "node 2 is removed");
+      assertThat(removed.out()).contains("voters left: 1");
       assertThat(removed.out()).contains("has their only replicas: orders");
     }
+  }
+
+  @Test
+  void removeDrainsABrokerThatLacksTheListenerOfTheCommand() throws Exception {
+    String external = "127.0.0.1:" + FreePorts.next();
+    TestCluster.Builder plan =
+        TestCluster.millrace()
+            .settingsByNode(node -> node.id() == 1 ? withListener(node, external) : Map.of());
+    try (TestCluster cluster = plan.create(folder)) {
+      cluster.start();
+      cluster.createTopic("orders", List.of(List.of(3)), Map.of());
+      Shell inside = new Shell(folder, cluster.node(1).bootstrap());
+      Shell outside = new Shell(folder, external);
+      assertDone(inside.run("echo 'the only copy' | millrace produce orders"), "");
+
+      assertDone(outside.run("millrace cluster status"), "node 3 does not say whether");
+      assertThat(atTerminal(outside, "remove 3", "n").out()).contains("moving 1 replica");
+      assertDone(atTerminal(outside, "remove 3 --yes", "n"), "node 3 is removed");
+
+      assertDone(inside.run("millrace consume orders"), "the only copy");
+    }
+  }
+
+  private static Map<String, String> withListener(NodeAddress node, String address) {
+    String forClients =
+        "PLAINTEXT://%s:%d,EXTERNAL://%s".formatted(node.host(), node.port(), address);
+    return Map.of(
+        "listeners",
+        forClients + ",CONTROLLER://" + node.controller(),
+        "advertised.listeners",
+        forClients,
+        "inter.broker.listener.name",
+        "PLAINTEXT",
+        "listener.security.protocol.map",
+        "PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT");
   }
 
   /// Runs a command at a pseudo-terminal, and types one line.
@@ -105,6 +144,17 @@ final class NodeCommandsTest {
     return shell.run(
         "SHELL=/bin/bash script -qec '\"$LAUNCHER\" cluster %s' /dev/null <<< '%s'"
             .formatted(command, typed));
+  }
+
+  /// Runs `other` while `command` waits for its confirmation.
+  private static Shell.Result confirmAfter(Shell shell, String command, String other)
+      throws Exception {
+    return shell.run(
+        """
+        { until grep -qF '[y/N]' out; do sleep 0.2; done; millrace cluster %s >&2; echo y; } |
+          SHELL=/bin/bash script -qec '"$LAUNCHER" cluster %s' /dev/null
+        """
+            .formatted(other, command));
   }
 
   private static void assertDone(Shell.Result result, String output) {

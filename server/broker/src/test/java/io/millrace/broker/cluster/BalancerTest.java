@@ -120,21 +120,30 @@ final class BalancerTest {
   void aBrokerThatWasRemovedWhileItWasDownStaysOut() {
     try (GrowingCluster test = with()) {
       test.start(4);
-      test.cluster.node(3).kill();
-      test.order(operations -> operations.setMode(3, BrokerMode.DRAINING));
+      test.await(() -> test.replicasOn(4) > 0);
+      test.cluster.node(4).kill();
+      test.order(operations -> operations.setMode(4, BrokerMode.DRAINING));
       test.await(
-          () -> test.replicasOn(3) == 0 && test.cluster.image().broker(3).orElseThrow().fenced());
-      test.order(operations -> operations.setMode(3, BrokerMode.REMOVED));
-      test.order(operations -> operations.unregister(3));
+          () -> test.replicasOn(4) == 0 && test.cluster.image().broker(4).orElseThrow().fenced());
+      test.order(operations -> operations.setMode(4, BrokerMode.REMOVED));
+      test.order(operations -> operations.unregister(4));
 
-      test.cluster.node(3).restart();
+      test.cluster.node(4).restart();
       test.simulation.runFor(Duration.ofSeconds(5));
 
       ClusterImage image = test.cluster.image();
-      assertThat(image.broker(3)).isEmpty();
+      assertThat(image.broker(4)).isEmpty();
       assertThat(
               ClusterImage.of(image.offset(), image.epoch(), image.toRecords()).nodes().removed())
-          .containsOnlyKeys(3);
+          .containsOnlyKeys(4);
+    }
+  }
+
+  @Test
+  void aVoterIsNotRemoved() {
+    try (GrowingCluster test = with()) {
+      assertThat(test.tryOrder(operations -> operations.setMode(3, BrokerMode.REMOVED)))
+          .contains("node 3 is a voter");
     }
   }
 

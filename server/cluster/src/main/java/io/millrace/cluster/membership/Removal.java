@@ -40,7 +40,7 @@ public final class Removal implements ImageListener {
   static void refuse(Disk disk, Path directory) throws IOException {
     if (disk.exists(directory.resolve(FILE))) {
       throw new LogDirectoryException(
-          "this node was removed from its cluster, and %s holds no records of existing topics. Do not start it again, or empty that directory to add it as a new node"
+          "this node was removed from its cluster, and %s holds no records of existing topics. Do not start it again, or empty that directory to add it as a new node once 'millrace cluster remove' has finished"
               .formatted(directory));
     }
   }

@@ -29,10 +29,12 @@ public final class AlterBalanceHandler implements ApiHandler<AlterBalanceRequest
 
   private final ControllerReply replies;
   private final Balancer balancer;
+  private final ControllerRuntime controller;
 
   AlterBalanceHandler(ControllerRuntime controller, Balancer balancer, Clock clock) {
     this.replies = new ControllerReply(controller, clock);
     this.balancer = balancer;
+    this.controller = controller;
   }
 
   @Override
@@ -49,7 +51,7 @@ public final class AlterBalanceHandler implements ApiHandler<AlterBalanceRequest
   public Reply handle(AlterBalanceRequest request, RequestContext context) {
     Optional<BrokerMode> mode = BrokerMode.forId(request.mode());
     if (request.action() == SET_MODE && mode.isPresent()) {
-      return propose(new SetBrokerMode(request.brokerId(), mode.get()), outcome -> outcome);
+      return setMode(request.brokerId(), mode.get());
     }
     return switch (request.action()) {
       case CANCEL -> propose(new CancelMoves(_ -> true), _ -> Outcome.DONE);
@@ -62,6 +64,20 @@ public final class AlterBalanceHandler implements ApiHandler<AlterBalanceRequest
                       "Action %d with mode %d is unknown"
                           .formatted(request.action(), request.mode()))));
     };
+  }
+
+  private Reply setMode(int broker, BrokerMode mode) {
+    // A removed node stops for good, and the quorum could then lack the majority to take its vote.
+    if (mode == BrokerMode.REMOVED
+        && controller.isLeading()
+        && controller.quorum().describe().voters().stream()
+            .anyMatch(each -> each.nodeId() == broker)) {
+      String problem =
+          "node %d is a voter: 'millrace cluster remove %d' takes its vote first"
+              .formatted(broker, broker);
+      return new Reply.Now(response(Outcome.failed(ErrorCode.INVALID_REQUEST, problem)));
+    }
+    return propose(new SetBrokerMode(broker, mode), outcome -> outcome);
   }
 
   private <A> Reply propose(Command<A> command, Function<A, Outcome> outcome) {
