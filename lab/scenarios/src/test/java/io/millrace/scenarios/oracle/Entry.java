@@ -60,6 +60,9 @@ public final class Entry {
   /// Whether it may be gone while earlier records are there, as after compaction.
   boolean mayLeaveHole;
 
+  /// Whether its topic had it at the last audit.
+  boolean wasPresent;
+
   /// Why a restore has lacked it. Unlike a rule of the topic, that may leave earlier values of its
   /// key.
   @Nullable Excuse gap;

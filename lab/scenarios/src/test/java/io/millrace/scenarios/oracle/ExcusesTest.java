@@ -490,6 +490,30 @@ final class ExcusesTest {
   }
 
   @Test
+  void retentionExcusesNoBackdatedRecordBehindAYoungOne() {
+    SmallHistory history = newHistory();
+    history.set("retention.ms", "2500");
+    history.writeBackdated("d");
+    history.without().settle();
+
+    assertThatThrownBy(() -> new MirrorAudit().check(history.without(), history.recordsWithout(3)))
+        .hasMessageContaining("the mirror lacks");
+    assertThatThrownBy(() -> checkTableWithout(history, 3)).hasMessageContaining("has null");
+    assertThatThrownBy(() -> check(groupThatSkips(history, 3), history, 4))
+        .hasMessageContaining("has not processed");
+  }
+
+  @Test
+  void theAgeOfRecordsExcusesNoLostCommit() {
+    SmallHistory history = newHistory();
+    history.set("retention.ms", "500");
+    history.without().settle();
+    GroupAudit groups = groupAtOffset2(history);
+
+    assertThatThrownBy(() -> check(groups, history, 1)).hasMessageContaining(BACK);
+  }
+
+  @Test
   void aCopyHasNoRecordThatItsTopicHasNotCommitted() {
     SmallHistory history = newHistory();
     history.transact(3, true);

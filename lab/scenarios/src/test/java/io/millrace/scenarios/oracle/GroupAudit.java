@@ -213,12 +213,14 @@ public final class GroupAudit {
       return;
     }
     for (Entry entry : topic.due(position.partition, now, before)) {
+      // The group reads a record again that is still there, even if a rule may remove it.
+      Optional<Excuse> absence = entry.wasPresent ? topic.loss(entry) : topic.knownExcuse(entry);
       ledger
           .excuses()
           .require(
               NAME,
               entry.id,
-              topic.knownExcuse(entry).or(() -> setback(position, entry.offset, matters)),
+              absence.or(() -> setback(position, entry.offset, matters)),
               () ->
                   "%s has gone back from offset %d to %d of %s-%d"
                       .formatted(position.group, before, now, topic, position.partition));

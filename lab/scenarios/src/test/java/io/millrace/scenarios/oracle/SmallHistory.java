@@ -38,6 +38,14 @@ final class SmallHistory {
     }
   }
 
+  /// Writes a record with the timestamp 0.
+  void writeBackdated(String key) {
+    long now = nanos;
+    nanos = 0;
+    write(key);
+    nanos = now;
+  }
+
   /// Writes a transaction of one record, whose marker is at the next offset, and a record after
   /// that.
   void transact(long offset, boolean isAborted) {

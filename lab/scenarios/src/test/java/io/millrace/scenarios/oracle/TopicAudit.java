@@ -30,6 +30,9 @@ public final class TopicAudit {
   /// The offset of the first present record of each partition.
   private final Map<Integer, Long> firstOffsets = new HashMap<>();
 
+  /// The offset of the first record of each partition that no replica or copy may lack.
+  private final Map<Integer, Long> firstKept = new HashMap<>();
+
   /// What a cluster serves of a topic, once all its transactions have ended.
   ///
   /// @param ends the end offsets, by partition
@@ -91,6 +94,7 @@ public final class TopicAudit {
       if (entry.topic == topic && (entry.dueNanos != Entry.NEVER || present.contains(entry))) {
         entry.excuse = removal(entry).orElse(null);
         entry.mayLeaveHole = mayLeaveHole(entry);
+        entry.wasPresent = present.contains(entry);
       }
     }
   }
@@ -203,6 +207,27 @@ public final class TopicAudit {
 
   /// The documented rule that may have removed a record.
   Optional<Excuse> removal(Entry entry) {
+    // Retention cannot reach a backdated record behind one that has to stay.
+    return anyRemoval(entry)
+        .filter(
+            excuse ->
+                excuse != Excuse.RETENTION_TIME
+                    || !present.contains(entry)
+                    || entry.offset
+                        < firstKept.computeIfAbsent(entry.partition, this::findFirstKept)
+                    || mayLeaveHole(entry));
+  }
+
+  private long findFirstKept(int partition) {
+    return present.stream()
+        .filter(each -> each.partition == partition && !each.isTombstone && !each.isAborted)
+        .filter(each -> topic.loss(each).isEmpty() && anyRemoval(each).isEmpty())
+        .mapToLong(each -> each.offset)
+        .findFirst()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private Optional<Excuse> anyRemoval(Entry entry) {
     return ownRemoval(entry, 0)
         .or(
             () ->
