@@ -80,7 +80,8 @@ final class RequestMemoryTest {
   @Tag("slow")
   void largeBuffersAreFreedWhenTheyAreGivenBack() throws Exception {
     RequestMemory memory = new RequestMemory(64L * KIB * KIB);
-    for (int i = 0; i < 1000; i++) {
+    int count = Integer.getInteger("millrace.rounds", 1) > 1 ? 1000 : 20;
+    for (int i = 0; i < count; i++) {
       ByteBuffer large = memory.acquire(30 * KIB * KIB);
       assertThat(large.capacity()).isEqualTo(30 * KIB * KIB);
       memory.release(large);
