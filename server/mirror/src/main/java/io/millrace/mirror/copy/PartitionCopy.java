@@ -371,8 +371,8 @@ public final class PartitionCopy {
     }
   }
 
-  /// Catches up on a fetch that had no news of this partition, before later news are taken. A
-  /// failed forward would otherwise explain a direct write.
+  /// Notes an earlier fetch whose response left this partition out. Without it, a record that a
+  /// client wrote directly to the source could be taken for a forwarded one that had failed.
   void noteEarlierFetch(long askedNanos) {
     lock.lock();
     try {

@@ -478,8 +478,7 @@ public final class LogDirectories implements Closeable {
   /// Orders the deletion of a partition's log, whichever directory it is in. See [#runJobs].
   public void addDeletion(TopicPartition partition) {
     for (LogDirectory directory : online()) {
-      Helpers.Job job = () -> directory.deleteLog(partition);
-      directory.jobs().addRemoval(partition, Uuid.ZERO, () -> delete(directory, partition, job));
+      addRemoval(directory, partition, () -> directory.deleteLog(partition));
     }
   }
 
@@ -489,9 +488,13 @@ public final class LogDirectories implements Closeable {
   /// @param keepsEnd whether its records above the high watermark join those
   public void addDeparture(TopicPartition partition, boolean keepsEnd) {
     for (LogDirectory directory : online()) {
-      Helpers.Job job = () -> directory.deleteDepartedLog(partition, keepsEnd);
-      directory.jobs().addRemoval(partition, Uuid.ZERO, () -> delete(directory, partition, job));
+      addRemoval(directory, partition, () -> directory.deleteDepartedLog(partition, keepsEnd));
     }
+  }
+
+  private static void addRemoval(
+      LogDirectory directory, TopicPartition partition, Helpers.Job job) {
+    directory.jobs().addRemoval(partition, Uuid.ZERO, () -> delete(directory, partition, job));
   }
 
   /// Removes what earlier replicas of deleted partitions have left. Does not wait for a disk.

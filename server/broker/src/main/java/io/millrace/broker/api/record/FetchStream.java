@@ -19,7 +19,8 @@ final class FetchStream implements Reply.Answer {
   /// Followers send a request far more often. Each is authenticated and authorized again.
   private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
 
-  /// Nobody asks for the next response, so an idle stream with a short wait would flood the link.
+  /// The leader sends responses without further requests, so a short `maxWait` would flood an idle
+  /// follower with empty ones.
   private static final Duration MIN_IDLE_WAIT = Duration.ofMillis(100);
 
   private final FetchSessions sessions;
