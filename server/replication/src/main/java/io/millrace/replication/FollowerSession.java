@@ -59,6 +59,9 @@ final class FollowerSession {
   /// The window of a partition, in responses of the maximum size.
   private static final long WINDOW_RESPONSES = 4;
 
+  /// The sum of the windows of partitions that are behind. Each gets at least one response.
+  private static final long LAGGING_RESPONSES = 32;
+
   private final FetcherOptions options;
   private final FollowerThrottles throttles;
   private final Map<PartitionKey, FollowerSlot> slots = new LinkedHashMap<>();
@@ -70,6 +73,7 @@ final class FollowerSession {
 
   private Deadline waitingUntil = Deadline.NEVER;
   private final Set<FollowerSlot> throttled = new HashSet<>();
+  private final Set<FollowerSlot> lagging = new HashSet<>();
 
   /// A throttle counts bytes when they arrive. These slots wait for a response to the throttled
   /// seeks before them, or else a thousand partitions would each get a megabyte at once.
@@ -146,6 +150,7 @@ final class FollowerSession {
     }
     waiting.remove(slot);
     throttled.remove(slot);
+    lagging.remove(slot);
     queued.remove(slot);
     forget(slot);
   }
@@ -288,8 +293,7 @@ final class FollowerSession {
     }
     if (slot.seekEpoch != FollowerSlot.NEEDS_SEEK && isStream) {
       slot.told = position;
-      long window = seeksEachResponse(slot) ? 1 : WINDOW_RESPONSES * options.partitionMaxBytes();
-      next.add(slot, position, options.partitionMaxBytes(), Math.max(1, window));
+      next.add(slot, position, options.partitionMaxBytes(), Math.max(1, window(slot)));
       return false;
     }
     ReplicationThrottle throttle = throttles.of(slot.partition);
@@ -304,6 +308,23 @@ final class FollowerSession {
     }
     pause(slot);
     return false;
+  }
+
+  /// A replica that is behind has to be faster than those in sync. But many of them must not queue
+  /// so much that the flushes of the others wait.
+  private long window(FollowerSlot slot) {
+    long response = options.partitionMaxBytes();
+    if (seeksEachResponse(slot)) {
+      return 1;
+    } else if (!slot.partition.isBehind()) {
+      lagging.remove(slot);
+      return WINDOW_RESPONSES * response;
+    }
+    lagging.add(slot);
+    return Math.clamp(
+        LAGGING_RESPONSES * response / lagging.size(),
+        response / 2,
+        2 * WINDOW_RESPONSES * response);
   }
 
   /// A throttle paces seeks. In the old records of a compacted log many responses begin after a
