@@ -67,10 +67,6 @@ public final class FollowedPartition implements HostedPartition {
   /// Whether a reassignment is creating this replica. It may replace one that was flushed long ago.
   private volatile boolean isCopy;
 
-  /// True for such a copy, and if the leader is in mode `fsync`. This broker may learn of a new
-  /// setting later, or have another `log.durability`.
-  private volatile boolean mustFlush;
-
   private volatile int uncleanEpoch;
   private volatile boolean closed;
   private volatile boolean wasInSync;
@@ -140,6 +136,7 @@ public final class FollowedPartition implements HostedPartition {
     this.uncleanEpoch = registration.uncleanEpoch();
     replica.noteFollowing();
     log.setListener(LogListener.NONE);
+    flushIfRequired();
   }
 
   @Override
@@ -201,7 +198,7 @@ public final class FollowedPartition implements HostedPartition {
   private long storedOffset() {
     // In this order, because the flag is set before the records of its response are appended.
     long stored = log.storedOffset();
-    return mustFlush ? log.flushedOffset() : stored;
+    return replica.mustFlush ? log.flushedOffset() : stored;
   }
 
   /// The leader's high watermark in its last response; `Long.MAX_VALUE` before the first.
@@ -285,12 +282,19 @@ public final class FollowedPartition implements HostedPartition {
     health.beginSharedWork();
     try {
       Progress progress = takeFromLeader(answer, flushes);
-      if (mustFlush && !hasStopped() && log.config().flushing().durability() != Durability.FSYNC) {
-        log.requestFlush();
-      }
+      flushIfRequired();
       return progress;
     } finally {
       health.endSharedWork();
+    }
+  }
+
+  private void flushIfRequired() {
+    if (replica.mustFlush
+        && log.config().flushing().durability() != Durability.FSYNC
+        && log.flushedOffset() < log.logEndOffset()
+        && !hasStopped()) {
+      log.requestFlush();
     }
   }
 
@@ -352,7 +356,7 @@ public final class FollowedPartition implements HostedPartition {
       return truncate(diverging.epoch(), diverging.endOffset());
     }
     leaderHighWatermark = answer.highWatermark();
-    mustFlush = answer.needsFlush() > 0 || isCopy;
+    replica.mustFlush = answer.needsFlush() > 0 || isCopy;
     keepWhatLeaderLost(answer);
     noteLost();
     RemoteLog remote = skippable(answer.logStartOffset());

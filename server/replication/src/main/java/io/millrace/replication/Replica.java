@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// truncate.
 public final class Replica {
   private final PartitionLog log;
+
+  /// Whether a follower reports only flushed records, whatever its own durability: as the copy of a
+  /// move, or because its last leader was in mode `fsync`. This broker may learn of a new setting
+  /// later, or have another `log.durability`.
+  volatile boolean mustFlush;
+
   private volatile long highWatermark;
   private volatile Throttled throttled = Throttled.NEVER;
   private volatile boolean isBalancing;
