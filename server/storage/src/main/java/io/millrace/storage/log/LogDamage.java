@@ -1,6 +1,7 @@
 package io.millrace.storage.log;
 
 import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.checkpoint.Checkpoints;
 import io.millrace.storage.checkpoint.DamageMark;
@@ -163,11 +164,22 @@ public final class LogDamage {
     return start == 0 ? -1 : LostOffsets.beforeStart(lostOffsetsForFollower(), start);
   }
 
+  /// New records could fill a salvaged segment up to its size in the old checkpoint, and a start
+  /// after a crash would take them for the old ones.
+  private void outdateCheckpoint() throws IOException {
+    try {
+      checkpoints.writeIfRecovered();
+    } catch (DiskFullException e) {
+      LOG.debug("no space for a checkpoint with {}, which the next start scans instead", path, e);
+      disk.open(path.resolve(LogNames.BEING_TRUNCATED), Disk.OpenMode.CREATE_IF_MISSING).close();
+      disk.forceDirectory(path);
+      checkpoints.noteMark(path);
+    }
+  }
+
   /// Removes the mark, because this replica is no longer expected to have the missing records.
   public void accept() throws IOException {
-    // New records could otherwise fill a salvaged segment up to its old size, and a start after a
-    // crash would take them for the old ones.
-    checkpoints.writeIfRecovered();
+    outdateCheckpoint();
     disk.delete(path.resolve(LogNames.BEGINNING_LOST));
     disk.delete(path.resolve(LogNames.DAMAGED));
     mark = DamageMark.NONE;
