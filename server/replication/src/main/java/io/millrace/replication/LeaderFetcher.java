@@ -152,6 +152,11 @@ final class LeaderFetcher {
     }
   }
 
+  /// Closes the connection, so that the receiving task opens another.
+  void reconnect() {
+    close(connection);
+  }
+
   void stop() {
     stop.give();
     lock.lock();

@@ -67,6 +67,20 @@ public final class ReplicaFetchers implements Closeable {
     }
   }
 
+  /// Drops the connection to a broker that has restarted. After a power loss nothing else would end
+  /// it before its timeout, and producers would wait that long.
+  public void reconnect(int leader) {
+    lock.lock();
+    try {
+      Running running = fetchers.get(leader);
+      if (running != null) {
+        running.fetcher().reconnect();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
   private Running start(int leader) {
     LeaderFetcher fetcher =
         new LeaderFetcher(leader, host.clock(), connections, options, throttles);

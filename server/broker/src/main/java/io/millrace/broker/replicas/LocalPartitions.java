@@ -237,6 +237,7 @@ public final class LocalPartitions implements ImageListener {
       delta.after().topics().all().forEach(topic -> reconfigure(topic, delta.after()));
     }
     if (!delta.changedBrokers().isEmpty()) {
+      roles.reconnectToRestarted(delta);
       roles.reviewFollowers();
     }
   }

@@ -1,5 +1,7 @@
 package io.millrace.broker.replicas;
 
+import io.millrace.metadata.Broker;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.replication.FollowedPartition;
 import io.millrace.replication.LeaderContext;
@@ -135,6 +137,16 @@ public final class ReplicaRoles {
   /// Makes all leaders review their followers, after a broker has joined or left.
   void reviewFollowers() {
     partitions.led().forEach(LedPartition::reviewReplicas);
+  }
+
+  /// Ends the connections to the earlier processes of brokers that have registered again.
+  void reconnectToRestarted(ImageDelta delta) {
+    for (int id : delta.changedBrokers()) {
+      Optional<Long> before = delta.before().broker(id).map(Broker::epoch);
+      if (before.isPresent() && !before.equals(delta.after().broker(id).map(Broker::epoch))) {
+        fetchers.reconnect(id);
+      }
+    }
   }
 
   /// Limits the bytes per second of throttled replicas, as leaders and as followers.
