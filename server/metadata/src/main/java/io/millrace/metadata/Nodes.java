@@ -21,8 +21,8 @@ import org.pcollections.TreePMap;
 /// The registered brokers and controllers, by id: a part of the [ClusterImage]. Each `apply`
 /// returns the nodes after one record, and adds the ids of changed brokers to `changed`.
 ///
-/// @param removed the last registration of brokers that an operator has removed, until their id is
-///   used again
+/// @param removed the last registration of brokers that an operator has removed. It stays when the
+///   id is used again, because the old machine may return
 public record Nodes(
     PSortedMap<Integer, Broker> brokers,
     PSortedMap<Integer, RegisteredController> controllers,
@@ -92,8 +92,7 @@ public record Nodes(
 
   private Nodes with(Broker broker, Set<Integer> changed) {
     changed.add(broker.id());
-    return new Nodes(
-        brokers.plus(broker.id(), broker), controllers, storage, removed.minus(broker.id()));
+    return new Nodes(brokers.plus(broker.id(), broker), controllers, storage, removed);
   }
 
   private Nodes with(int broker, BrokerStorage its) {
@@ -103,7 +102,6 @@ public record Nodes(
   /// The records that rebuild these nodes from scratch.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
-    brokers.values().forEach(broker -> records.add(broker.toRecord(storageOf(broker.id()))));
     for (Broker broker : removed.values()) {
       records.add(broker.toRecord(BrokerStorage.UNKNOWN));
       records.add(
@@ -112,6 +110,7 @@ public record Nodes(
               .brokerEpoch(broker.epoch())
               .build());
     }
+    brokers.values().forEach(broker -> records.add(broker.toRecord(storageOf(broker.id()))));
     controllers.values().forEach(controller -> records.add(controller.toRecord()));
     return records;
   }

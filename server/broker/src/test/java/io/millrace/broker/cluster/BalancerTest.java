@@ -7,6 +7,7 @@ import io.millrace.broker.fixture.GrowingCluster;
 import io.millrace.broker.fixture.InProcessBroker;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
 import io.millrace.cluster.membership.InSyncCheck;
+import io.millrace.host.Net;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.ops.cluster.ClusterOperations;
@@ -136,6 +137,16 @@ final class BalancerTest {
       assertThat(
               ClusterImage.of(image.offset(), image.epoch(), image.toRecords()).nodes().removed())
           .containsOnlyKeys(4);
+    }
+  }
+
+  @Test
+  void aNewVoterCannotHaveTheIdOfARunningBroker() {
+    try (GrowingCluster test = with()) {
+      test.start(4);
+      assertThat(
+              test.tryOrder(operations -> operations.addVoter(4, new Net.Endpoint("twin", 9093))))
+          .contains("Node 4 is a running broker");
     }
   }
 

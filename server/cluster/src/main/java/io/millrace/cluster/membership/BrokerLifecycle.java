@@ -46,6 +46,9 @@ public final class BrokerLifecycle implements ImageListener {
   /// The backoff before a rejected registration is retried.
   private static final Duration REGISTRATION_RETRY = Duration.ofMillis(200);
 
+  /// For how long beyond a session another process may have this broker's id.
+  private static final Duration DUPLICATE_LIMIT = Duration.ofMinutes(1);
+
   /// After this many rejections, which take three seconds, the other broker with this id cannot be
   /// one that has just died. Other registration failures are logged at the same rate.
   private static final int TELLING_REFUSALS = 15;
@@ -260,6 +263,20 @@ public final class BrokerLifecycle implements ImageListener {
     }
   }
 
+  /// A process that kept trying would take over at the next restart of the broker that has its id.
+  private void noteDuplicate() throws InterruptedException {
+    String problem =
+        "Another broker with id %d is running. Give this one a node.id of its own"
+            .formatted(brokerId);
+    if (++refusals == TELLING_REFUSALS) {
+      LOG.warn("{}", problem);
+    }
+    Duration refusedFor = REGISTRATION_RETRY.multipliedBy(refusals);
+    if (refusedFor.minus(DUPLICATE_LIMIT).compareTo(timing.sessionTimeout()) > 0) {
+      refuse(problem);
+    }
+  }
+
   private void register() throws InterruptedException {
     try {
       BrokerRegistrationResponse response =
@@ -279,11 +296,7 @@ public final class BrokerLifecycle implements ImageListener {
         }
         // The previous process's session has not expired yet, or another controller is taking over.
         case DUPLICATE_BROKER_REGISTRATION -> {
-          if (++refusals == TELLING_REFUSALS) {
-            LOG.warn(
-                "Another broker with id {} is running. Give this one a node.id of its own",
-                brokerId);
-          }
+          noteDuplicate();
           pause(REGISTRATION_RETRY);
         }
         case NOT_CONTROLLER, REQUEST_TIMED_OUT -> pause(REGISTRATION_RETRY);

@@ -8,6 +8,7 @@ import io.millrace.host.Tasks;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
+import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.decision.BrokerEpoch;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Outcome;
@@ -23,6 +24,7 @@ import io.millrace.protocol.message.ErrorCode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
@@ -208,7 +210,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
   /// alive.
   public RegisterBroker.Registration register(RegisterBroker command, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    if (isOtherAlive(command)) {
+    if (command.removal(controller.image()).isEmpty() && isOtherAlive(command)) {
       return new RegisterBroker.Registration(
           Outcome.failed(
               ErrorCode.DUPLICATE_BROKER_REGISTRATION,
@@ -248,6 +250,16 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
         || before.get().incarnationId().equals(command.incarnationId())
         || before.get().inControlledShutdown()) {
       return false;
+    }
+    // A missing heartbeat or connection suggests a restart. That is too little for another machine
+    // to take over: a new controller has heard from nobody yet. A single node is never fenced.
+    boolean isElsewhere =
+        Collections.disjoint(before.get().logDirs(), command.logDirs())
+            && !before.get().endpoints().equals(command.endpoints());
+    if (isElsewhere
+        && !before.get().fenced()
+        && !settings.sessionTimeout().equals(Config.FOREVER)) {
+      return true;
     }
     lock.lock();
     try {

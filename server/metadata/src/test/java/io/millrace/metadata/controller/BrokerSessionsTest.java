@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.host.Deadline;
 import io.millrace.metadata.Broker;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.node.RegisterBroker;
+import io.millrace.metadata.controller.node.UnregisterBroker;
 import io.millrace.metadata.controller.partition.AlterPartition;
 import io.millrace.metadata.controller.partition.PartitionChanges;
+import io.millrace.metadata.controller.partition.SetBrokerMode;
 import io.millrace.metadata.controller.topic.CreateTopics.ManualAssignment;
 import io.millrace.metadata.controller.topic.CreateTopics.NewTopic;
 import io.millrace.metadata.log.LocalMetadataLog;
 import io.millrace.metadata.log.MetadataLog;
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.simulator.SimulatedHost;
@@ -359,6 +363,50 @@ class BrokerSessionsTest {
           sessions.onDisconnected(2);
           assertThat(sessions.register(other, Deadline.NEVER).outcome()).isEqualTo(Outcome.DONE);
           assertThat(beat(runtime, sessions, 2).fenced()).isFalse();
+        });
+  }
+
+  private static RegisterBroker onMachine(int number) {
+    Uuid id = new Uuid(9, number);
+    RegisterBroker usual = Clusters.broker(2, "");
+    return new RegisterBroker(
+        2, id, number == 1 ? usual.endpoints() : List.of(), usual.rack(), List.of(id));
+  }
+
+  private static ErrorCode tryRegister(BrokerSessions sessions, int machine) throws Exception {
+    return sessions.register(onMachine(machine), Deadline.NEVER).outcome().error();
+  }
+
+  @Test
+  void anotherMachineTakesAnIdOnlyFromAFencedBroker() {
+    run(
+        (runtime, sessions) -> {
+          assertThat(tryRegister(sessions, 1)).isEqualTo(ErrorCode.NONE);
+          beat(runtime, sessions, 2);
+          sessions.onDisconnected(2);
+          assertThat(tryRegister(sessions, 2)).isEqualTo(ErrorCode.DUPLICATE_BROKER_REGISTRATION);
+
+          host.clock().sleep(TIMEOUT.multipliedBy(2));
+          assertThat(tryRegister(sessions, 2)).isEqualTo(ErrorCode.NONE);
+        });
+  }
+
+  @Test
+  void aRemovedMachineStaysOutWhenItsIdIsUsedAgain() {
+    run(
+        (runtime, sessions) -> {
+          register(sessions, 3);
+          beat(runtime, sessions, 3);
+          assertThat(tryRegister(sessions, 1)).isEqualTo(ErrorCode.NONE);
+          runtime.submit(new SetBrokerMode(2, BrokerMode.REMOVED), Deadline.NEVER);
+          runtime.submit(new UnregisterBroker(2), Deadline.NEVER);
+          assertThat(tryRegister(sessions, 2)).isEqualTo(ErrorCode.NONE);
+          beat(runtime, sessions, 2);
+
+          assertThat(tryRegister(sessions, 1)).isEqualTo(ErrorCode.BROKER_ID_NOT_REGISTERED);
+          ClusterImage image = runtime.image();
+          assertThat(ClusterImage.of(image.offset(), image.epoch(), image.toRecords()).nodes())
+              .isEqualTo(image.nodes());
         });
   }
 

@@ -6,7 +6,9 @@ import io.millrace.host.Deadline;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.Reply;
 import io.millrace.listeners.request.RequestContext;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.ApiMessage;
@@ -15,7 +17,9 @@ import io.millrace.protocol.message.AddRaftVoterRequest;
 import io.millrace.protocol.message.AddRaftVoterResponse;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Adds a voter to the metadata quorum (KIP-853). Responds once the voters have committed the
 /// change.
@@ -23,11 +27,22 @@ import java.util.Optional;
 /// Versions: 1 lets the client ask for an earlier response. That is ignored: the client could not
 /// tell it from a fast commit.
 public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest> {
+  /// A broker that was restarted to become a voter is fenced within this time.
+  private static final Duration FENCING_WAIT = Duration.ofSeconds(10);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
   private final String clusterId;
+  private final CommittedMetadata metadata;
   private final Quorum quorum;
   private final Clock clock;
 
   public AddRaftVoterHandler(String clusterId, Quorum quorum, Clock clock) {
+    this(clusterId, quorum, () -> ClusterImage.EMPTY, clock);
+  }
+
+  AddRaftVoterHandler(String clusterId, Quorum quorum, CommittedMetadata metadata, Clock clock) {
+    this.metadata = metadata;
     this.clusterId = clusterId;
     this.quorum = quorum;
     this.clock = clock;
@@ -77,11 +92,35 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
 
   private ApiMessage add(Quorum.Voter voter, Deadline deadline) throws InterruptedException {
     try {
+      awaitFreeId(voter.nodeId(), deadline.earlier(clock.deadlineIn(FENCING_WAIT)));
       quorum.addVoter(voter, deadline);
       return response(Outcome.DONE);
     } catch (CommandFailedException e) {
       return response(new Outcome(e.error(), String.valueOf(e.getMessage())));
     }
+  }
+
+  /// A new node with the id of a running broker has to stop, and the quorum would miss its vote.
+  private void awaitFreeId(int id, Deadline deadline)
+      throws CommandFailedException, InterruptedException {
+    while (isOnlyABroker(id)) {
+      if (clock.isPast(deadline)) {
+        throw new CommandFailedException(
+            ErrorCode.INVALID_VOTER_KEY,
+            "Node %d is a running broker, and no controller. Restart it with both roles, or give the new node a node.id of its own"
+                .formatted(id));
+      }
+      clock.sleep(POLL_INTERVAL);
+    }
+  }
+
+  private boolean isOnlyABroker(int id) {
+    ClusterImage image = metadata.committed();
+    Quorum.Description now = quorum.describe();
+    return image.broker(id).filter(broker -> !broker.fenced()).isPresent()
+        && !image.nodes().controllers().containsKey(id)
+        && Stream.concat(now.replicas().stream(), now.observers().stream())
+            .noneMatch(each -> each.nodeId() == id);
   }
 
   private static ApiMessage response(Outcome outcome) {

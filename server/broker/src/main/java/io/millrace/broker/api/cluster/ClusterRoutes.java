@@ -56,7 +56,9 @@ public final class ClusterRoutes {
         new Route<>(
             new ListPartitionReassignmentsHandler(runtime), Guard.cluster(Operation.DESCRIBE));
     updateFeatures = altering(new UpdateFeaturesHandler(runtime, clock, features));
-    addVoter = altering(new AddRaftVoterHandler(local.clusterId(), runtime.quorum(), clock));
+    addVoter =
+        altering(
+            new AddRaftVoterHandler(local.clusterId(), runtime.quorum(), local.metadata(), clock));
     withoutTimeout =
         List.of(
             altering(new AlterBalanceHandler(runtime, balancer, clock)),

@@ -158,8 +158,8 @@ public record RegisterBroker(
   }
 
   /// A broker that was down during its removal has not heard of it. With new directories, its id is
-  /// free again.
-  private Optional<Outcome> removal(ClusterImage image) {
+  /// free again. The refusal of a broker that has a directory of a removed one.
+  public Optional<Outcome> removal(ClusterImage image) {
     return Optional.ofNullable(image.nodes().removed().get(brokerId))
         .filter(last -> !Collections.disjoint(last.logDirs(), logDirs))
         .map(
