@@ -6,8 +6,9 @@ import io.millrace.metadata.DiskUse;
 ///
 /// @param rack empty if it has none
 /// @param maxReplicas up to how many replicas it takes new ones
+/// @param cannotCopy whether it is down, or all its disks are full or hang
 public record BrokerView(
-    int id, String rack, Role role, int maxReplicas, DiskUse disk, boolean isDown) {
+    int id, String rack, Role role, int maxReplicas, DiskUse disk, boolean cannotCopy) {
   public enum Role {
     /// Gives and takes replicas.
     AVAILABLE,

@@ -87,7 +87,7 @@ public final class Planner {
 
   private static boolean awaitsAbsentBroker(Slot slot) {
     return slot.replicas.stream()
-        .anyMatch(node -> node.view.isDown() && slot.before.adding().contains(node.id()));
+        .anyMatch(node -> node.view.cannotCopy() && slot.before.adding().contains(node.id()));
   }
 
   private void evacuate(Slot slot, Node from, Goal goal) {
@@ -96,7 +96,7 @@ public final class Planner {
         noteStuck(
             from,
             slot,
-            "are being reassigned to a broker that is down: start it, or choose others with 'millrace cluster move'");
+            "are being reassigned to a broker that is down, or whose disks are full or hang: repair that, or choose others with 'millrace cluster move'");
       }
       return;
     }

@@ -97,6 +97,10 @@ final class Survey {
     BrokerStorage storage = image.nodes().storageOf(id);
     boolean isImpaired =
         storage.directories().stream().anyMatch(each -> each.impairment() != Impairment.NONE);
+    boolean hasNoUsableDisk =
+        isImpaired
+            && storage.directories().stream()
+                .allMatch(each -> each.impairment() != Impairment.NONE);
     brokers.add(
         new BrokerView(
             id,
@@ -104,7 +108,7 @@ final class Survey {
             role,
             isImpaired ? 0 : storage.maxPartitions(),
             disks.getOrDefault(id, DiskUse.UNKNOWN),
-            broker.filter(Broker::isActive).isEmpty()));
+            broker.filter(Broker::isActive).isEmpty() || hasNoUsableDisk));
   }
 
   private void add(String topic, int index, Partition partition) {
