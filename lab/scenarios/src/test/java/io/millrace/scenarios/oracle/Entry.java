@@ -101,6 +101,13 @@ public final class Entry {
     return isTombstone ? null : "%-100d".formatted(id);
   }
 
+  /// Whether a record has the content that was sent.
+  boolean matches(StoredRecord<String, String> record) {
+    return key.equals(record.key())
+        && Objects.equals(value(), record.value())
+        && timestampMs == record.timeMs();
+  }
+
   public NewRecord<String, String> toRecord() {
     return NewRecord.<String, String>of(key, value())
         .withHeader(HEADER, Integer.toString(id))

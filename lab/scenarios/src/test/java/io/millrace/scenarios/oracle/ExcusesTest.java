@@ -481,6 +481,41 @@ final class ExcusesTest {
   }
 
   @Test
+  void aTombstoneWithoutAResponseReplacesNoRecordAfterTheNextAudit() {
+    SmallHistory history = newHistory();
+    history.set("cleanup.policy", "compact");
+    history.set("delete.retention.ms", "500");
+    history.sendWithoutResponse("-d");
+    history.without().takePromises();
+    history.write("d", "e");
+
+    assertThatThrownBy(history.without(3)::settle).hasMessageContaining(LOST);
+  }
+
+  @Test
+  void aSuccessorIsNotLostAtALowerOffset() {
+    SmallHistory history = newHistory();
+    history.set("cleanup.policy", "compact");
+    history.sendWithoutResponse("d");
+    history.transact(500, false);
+    history.reportLost("keyed0", 3);
+    history.write("d", "e");
+
+    assertThatThrownBy(history.without(503)::settle).hasMessageContaining(LOST);
+  }
+
+  @Test
+  void aRowKeepsItsOffsetAfterItsRecordIsRemoved() {
+    SmallHistory history = newHistory();
+    history.topic.partition(0).trimmedTo = 2;
+    TableAudit table = table(history);
+    table.checkRows(List.of(history.row(1, 0), history.row(2, 2)));
+
+    assertThatThrownBy(() -> table.checkComplete(history.without(0, 1)))
+        .hasMessageContaining("another offset");
+  }
+
+  @Test
   void retentionExcusesNoHole() {
     SmallHistory history = newHistory();
     history.set("retention.ms", "500");

@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -114,7 +113,7 @@ public final class MirrorAudit {
     for (StoredRecord<String, String> record : copy) {
       Entry entry = source.ledger.entry(Entry.idOf(record));
       Checks.require(
-          entry.key.equals(record.key()) && Objects.equals(entry.value(), record.value()),
+          entry.matches(record),
           () -> "the mirror's %s is not what was sent as %s".formatted(record, entry));
       source.topic.noteSeen(entry, record.offset());
       if (entry.isAborted) {

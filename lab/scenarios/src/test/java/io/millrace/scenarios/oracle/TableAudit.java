@@ -101,6 +101,15 @@ public final class TableAudit {
     List<Long> ends = source.contents.ends();
     rows.forEach(
         (entry, row) -> {
+          if (entry.topic == topic && entry.offset >= 0 && row.offset != entry.offset) {
+            ledger
+                .excuses()
+                .require(
+                    NAME,
+                    entry.id,
+                    topic.retry(entry, row.offset),
+                    () -> "%s has another offset in its table: %s".formatted(entry, row));
+          }
           if (row.partition >= ends.size() || row.offset >= ends.get((int) row.partition)) {
             ledger
                 .excuses()

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -57,9 +56,7 @@ public final class TopicAudit {
         topic.entries.add(entry);
       }
       Checks.require(
-          entry.topic == topic
-              && entry.key.equals(record.key())
-              && Objects.equals(entry.value(), record.value()),
+          entry.topic == topic && entry.matches(record),
           () -> "%s is not what was sent as %s".formatted(record, entry));
       Checks.require(present.add(entry), () -> entry + " is there twice");
       topic.place(entry, record.partition(), record.offset());
@@ -272,7 +269,10 @@ public final class TopicAudit {
     }
     return topic
             .successors(entry)
-            .anyMatch(each -> mayBeRemoved.test(each) || topic.loss(each).isPresent())
+            .anyMatch(
+                each ->
+                    mayBeRemoved.test(each)
+                        || topic.loss(each, entry.knownOffset() + 1).isPresent())
         ? Optional.of(Excuse.REMOVED_SUCCESSOR)
         : Optional.empty();
   }

@@ -232,6 +232,8 @@ public final class TopicLedger {
   /// The records that may have replaced one.
   Stream<Entry> successors(Entry entry) {
     return later(entry)
+        // A record without a response is settled by the next audit at the latest.
+        .filter(each -> each.offset >= 0 || entry.id < each.firstIdAfterMarker)
         .filter(each -> each.key.equals(entry.key) && (!each.isAborted || mayHaveLostMarker(each)));
   }
 
@@ -279,9 +281,14 @@ public final class TopicLedger {
   /// The excuse for a record that damage or a restore has taken. A transaction whose marker is lost
   /// may count as aborted in that partition.
   Optional<Excuse> loss(Entry entry) {
+    return loss(entry, 0);
+  }
+
+  /// @param minOffset the lowest offset that the record may have, if its offset is unknown
+  Optional<Excuse> loss(Entry entry, long minOffset) {
     boolean isLost =
         entry.knownOffset() < 0
-            ? hasLostFreeOffset(entry, Span.open(entry.sentNanos, 0))
+            ? hasLostFreeOffset(entry, Span.open(entry.sentNanos, minOffset))
             : isReportedLost(entry, entry.knownOffset());
     return isLost
         ? Optional.of(Excuse.REPORTED_LOSS)
