@@ -47,13 +47,17 @@ class SwarmTest {
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)
   void aMirrorAndTablesFollowAndDoTheSameInAnotherJvm() throws Exception {
-    long seed = 2 * Features.ALL_EVERY;
-    SimulatedSeeds.Result here = SwarmRun.run(seed);
-    assertThat(here.summary()).contains("mirror audit", "table audit");
-    var flags =
-        List.of("-XX:TieredStopAtLevel=1", "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2");
-    assertThat(new SimulatedJvm(flags, null, SwarmRun.class, List.of(Long.toString(seed))).call())
-        .containsExactly("%d %x %s".formatted(seed, here.traceHash(), here.summary()));
+    List<String> usual = runInOwnJvm("-XX:hashCode=5");
+    assertThat(usual).singleElement().asString().contains("mirror audit", "table audit");
+    assertThat(runInOwnJvm("-XX:hashCode=2")).isEqualTo(usual);
+  }
+
+  /// In this JVM, a parallel simulation may hold a static lock, which changes the order of tasks.
+  private static List<String> runInOwnJvm(String flag) throws Exception {
+    var flags = List.of("-XX:TieredStopAtLevel=1", "-XX:+UnlockExperimentalVMOptions", flag);
+    return new SimulatedJvm(
+            flags, null, SwarmRun.class, List.of(Long.toString(2L * Features.ALL_EVERY)))
+        .call();
   }
 
   /// Changes the commits of tables on their way to a controller on another node.
