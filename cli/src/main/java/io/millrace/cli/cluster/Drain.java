@@ -64,6 +64,7 @@ final class Drain extends AdminCommand {
       return;
     }
     client.discoverBrokers();
+    IntactCopies.require(client, broker, out);
     retries().run(() -> client.setMode(broker, BrokerMode.DRAINING));
     awaitEmpty(client, retries(), broker, out);
     out.printf(

@@ -58,6 +58,7 @@ final class Remove extends AdminCommand {
     }
     boolean needsDrain = broker.filter(each -> each.mode() != BrokerMode.REMOVED).isPresent();
     if (needsDrain) {
+      IntactCopies.require(client, node, out);
       warnOfDeletedTopics(client, out);
     }
     if (!confirmation.confirm(

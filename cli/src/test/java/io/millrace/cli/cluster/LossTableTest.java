@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class LossTableTest {
   private final LossTable table = new LossTable();
 
-  private static DescribeLogDirsResponse answer(String losses) {
+  static DescribeLogDirsResponse answer(String losses) {
     return DescribeLogDirsResponse.builder()
         .results(
             List.of(

@@ -1,0 +1,73 @@
+package io.millrace.cli.cluster;
+
+import io.millrace.host.Net;
+import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
+import io.millrace.protocol.message.DescribeLogDirsResponse;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Keeps a drain from deleting records that all other replicas have lost to damage. A replica that
+/// has given records up still counts as in sync, so the controller would let that happen.
+final class IntactCopies {
+  private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(5);
+
+  /// The ranges of missing offsets, by partition and broker.
+  private final Map<String, Map<Integer, List<String>>> missing = new TreeMap<>();
+
+  /// Throws if a running broker may have the last copy of records.
+  static void require(ClusterOperations client, int leaving, PrintWriter out) throws IOException {
+    IntactCopies copies = new IntactCopies();
+    for (DescribeClusterBroker broker : client.cluster().brokers()) {
+      try {
+        if (!broker.isFenced()) {
+          var address = new Net.Endpoint(broker.host(), broker.port());
+          copies.add(broker.brokerId(), client.logDirectories(address, BROKER_TIMEOUT));
+        }
+      } catch (IOException e) {
+        // A broker that fails has to be drained too.
+        out.printf("node %d does not say whether it has damaged data%n", broker.brokerId());
+      }
+    }
+    List<String> partitions = copies.onlyOn(leaving);
+    if (!partitions.isEmpty()) {
+      throw new IOException(
+          "broker %d may have the last copy of records that the other replicas of %d partitions have lost, such as %s ('millrace cluster status'). Restore them from its segments (docs/durability.md#damaged-data), or give them up by moving these partitions with 'millrace cluster move'"
+              .formatted(leaving, partitions.size(), partitions.getFirst()));
+    }
+  }
+
+  void add(int broker, DescribeLogDirsResponse response) {
+    for (var topic : response.results().stream().flatMap(each -> each.topics().stream()).toList()) {
+      for (var partition : topic.partitions()) {
+        String ranges = partition.losses().lines().findFirst().orElse("");
+        if (!partition.isFutureKey()) {
+          missing
+              .computeIfAbsent(
+                  topic.name() + "-" + partition.partitionIndex(), _ -> new TreeMap<>())
+              .put(broker, ranges.isEmpty() ? List.of() : List.of(ranges.split(", ", -1)));
+        }
+      }
+    }
+  }
+
+  /// The partitions whose other replicas each lack offsets that this broker does not list as
+  /// missing.
+  List<String> onlyOn(int broker) {
+    return missing.entrySet().stream()
+        .filter(each -> isOnlyOn(broker, each.getValue()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static boolean isOnlyOn(int broker, Map<Integer, List<String>> replicas) {
+    List<String> own = replicas.get(broker);
+    return own != null
+        && replicas.size() > 1
+        && replicas.values().stream().filter(own::containsAll).count() == 1;
+  }
+}

@@ -1,0 +1,35 @@
+package io.millrace.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class IntactCopiesTest {
+  private final IntactCopies copies = new IntactCopies();
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 7, 7, 1",
+    "7, '7, 12-15', 12-15, 1",
+    "'', 7, '', 0",
+    "7, 7, 7, 0",
+    "7, '', '', 0"
+  })
+  void aBrokerIsNeededIfAllOthersLackMore(String leaving, String second, String third, int count) {
+    copies.add(1, LossTableTest.answer(leaving));
+    copies.add(2, LossTableTest.answer(second));
+    copies.add(3, LossTableTest.answer(third));
+
+    assertThat(copies.onlyOn(1)).hasSize(count);
+    assertThat(copies.onlyOn(4)).isEmpty();
+  }
+
+  @Test
+  void aSingleReplicaIsCopiedWhole() {
+    copies.add(1, LossTableTest.answer(""));
+
+    assertThat(copies.onlyOn(1)).isEmpty();
+  }
+}
