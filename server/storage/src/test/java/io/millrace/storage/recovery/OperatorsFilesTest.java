@@ -14,6 +14,7 @@ import io.millrace.storage.file.Durability;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.flush.JournalPlace;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.repair.LossReport;
 import java.io.IOException;
@@ -119,9 +120,12 @@ final class OperatorsFilesTest {
   void aJournalThatWasRemovedAfterACrashIsMissed(String how) throws IOException {
     try (LogDirectory directory = LogDirectory.open(Fixture.host(), data, Fixture.withJournal())) {
       PartitionLog log = append(directory, 1);
-      Fixture.append(log, batch(1, 10, 0));
-      while (log.flushedOffset() < 2) {
-        Thread.onSpinWait();
+      // A force that was queued for the new log may cover the next record, without the journal.
+      while (!Files.exists(data.resolve(JournalPlace.IN_USE))) {
+        Fixture.append(log, batch(1, 10, 0));
+        while (log.flushedOffset() < log.logEndOffset()) {
+          Thread.onSpinWait();
+        }
       }
       Fixture.copy(data, copy);
     }
