@@ -98,6 +98,30 @@ final class BalancerTest {
   }
 
   @Test
+  @Tag("slow")
+  void aMoveToAFullDiskGoesToAnotherBroker() {
+    try (GrowingCluster test =
+        with("balancer.throttled.rate", "1024", "replica.fetch.max.bytes", "4096")) {
+      test.order(operations -> operations.configure("balancer.enable", "false"));
+      test.startLoad();
+      test.simulation.runFor(A_WHILE);
+      test.start(4);
+      test.order(operations -> operations.setMode(3, BrokerMode.DRAINING));
+      test.await(() -> test.replicasOn(4) > 0);
+      test.simulation.runFor(Duration.ofSeconds(1));
+      var disk = test.cluster.node(4).host().disk();
+      disk.setCapacity(disk.usedBytes());
+      assertThat(test.partitions()).anyMatch(each -> each.adding().contains(4));
+
+      test.start(5);
+      test.order(operations -> operations.configure("balancer.throttled.rate", "1000000"));
+
+      test.await(() -> test.replicasOn(3) == 0);
+      assertThat(test.replicasOn(5)).isPositive();
+    }
+  }
+
+  @Test
   void aDrainOutlastsARestartAndKeepsNewTopicsAway() {
     try (GrowingCluster test = with()) {
       assertThat(test.tryOrder(operations -> operations.setMode(3, BrokerMode.DRAINING)))

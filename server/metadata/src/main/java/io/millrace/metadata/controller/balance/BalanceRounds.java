@@ -100,7 +100,7 @@ final class BalanceRounds {
       disksKnownAt = clock.deadlineIn(DISK_REPORT_DELAY);
     }
     try {
-      return cancelMovesToDeadBrokers(survey) + start(survey, plan) > 0;
+      return cancelStalledMoves(survey) + start(survey, plan) > 0;
     } catch (CommandFailedException e) {
       LOG.info("Balancing is postponed to the next round: {}", e.getMessage());
       return false;
@@ -130,18 +130,18 @@ final class BalanceRounds {
     return count;
   }
 
-  private int cancelMovesToDeadBrokers(Survey survey)
+  private int cancelStalledMoves(Survey survey)
       throws CommandFailedException, InterruptedException {
     Duration patience = survey.settings.get(BrokerKeys.BALANCER_QUIET_MS);
-    Set<Integer> dead = new TreeSet<>();
-    survey.running.values().forEach(partition -> dead.addAll(partition.adding()));
-    dead.removeIf(id -> !watch.isDownFor(id, patience, clock.nanos()));
+    Set<Integer> unable = new TreeSet<>();
+    survey.running.values().forEach(partition -> unable.addAll(partition.adding()));
+    unable.removeIf(id -> !watch.isUnableToCopyFor(id, patience, clock.nanos()));
     int count =
-        dead.isEmpty()
+        unable.isEmpty()
             ? 0
-            : controller.submit(new CancelMoves(dead::contains), clock.deadlineIn(COMMIT_LIMIT));
+            : controller.submit(new CancelMoves(unable::contains), clock.deadlineIn(COMMIT_LIMIT));
     if (count > 0) {
-      LOG.warn("Cancelled {} moves to brokers {}, which are down", count, dead);
+      LOG.warn("Cancelled {} moves to brokers {}, which are down or have no usable disk", count, unable);
     }
     return count;
   }

@@ -1,7 +1,9 @@
 package io.millrace.metadata.controller.balance;
 
 import io.millrace.metadata.Broker;
+import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Impairment;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,6 +14,10 @@ import java.util.TreeSet;
 /// controller begins again, so it waits too long rather than too little.
 final class BrokerWatch {
   private final Map<Integer, Seen> seen = new HashMap<>();
+
+  /// Since when each broker has been down or without a usable disk.
+  private final Map<Integer, Long> unableSinceNanos = new HashMap<>();
+
   private long lastChangeNanos;
 
   private record Seen(long epoch, boolean isActive, long sinceNanos) {}
@@ -19,6 +25,7 @@ final class BrokerWatch {
   void observe(ClusterImage image, long nowNanos) {
     SortedSet<Integer> ids = ids(image);
     seen.keySet().retainAll(ids);
+    unableSinceNanos.keySet().retainAll(ids);
     for (int id : ids) {
       long epoch = image.broker(id).map(Broker::epoch).orElse(-1L);
       boolean isActive = image.broker(id).filter(Broker::isActive).isPresent();
@@ -28,7 +35,17 @@ final class BrokerWatch {
         seen.put(id, new Seen(epoch, isActive, nowNanos));
         lastChangeNanos = nowNanos;
       }
+      if (isActive && hasUsableDisk(image.nodes().storageOf(id))) {
+        unableSinceNanos.remove(id);
+      } else {
+        unableSinceNanos.putIfAbsent(id, nowNanos);
+      }
     }
+  }
+
+  static boolean hasUsableDisk(BrokerStorage storage) {
+    return storage.directories().isEmpty()
+        || storage.directories().stream().anyMatch(each -> each.impairment() == Impairment.NONE);
   }
 
   /// The registered brokers, and unregistered ones that still have replicas.
@@ -41,6 +58,11 @@ final class BrokerWatch {
   boolean isDownFor(int broker, Duration time, long nowNanos) {
     Seen last = seen.get(broker);
     return last != null && !last.isActive && nowNanos - last.sinceNanos >= time.toNanos();
+  }
+
+  boolean isUnableToCopyFor(int broker, Duration time, long nowNanos) {
+    Long sinceNanos = unableSinceNanos.get(broker);
+    return sinceNanos != null && nowNanos - sinceNanos >= time.toNanos();
   }
 
   boolean isQuietFor(Duration time, long nowNanos) {

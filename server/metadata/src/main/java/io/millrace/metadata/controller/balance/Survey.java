@@ -97,10 +97,6 @@ final class Survey {
     BrokerStorage storage = image.nodes().storageOf(id);
     boolean isImpaired =
         storage.directories().stream().anyMatch(each -> each.impairment() != Impairment.NONE);
-    boolean hasNoUsableDisk =
-        isImpaired
-            && storage.directories().stream()
-                .allMatch(each -> each.impairment() != Impairment.NONE);
     brokers.add(
         new BrokerView(
             id,
@@ -108,7 +104,7 @@ final class Survey {
             role,
             isImpaired ? 0 : storage.maxPartitions(),
             disks.getOrDefault(id, DiskUse.UNKNOWN),
-            broker.filter(Broker::isActive).isEmpty() || hasNoUsableDisk));
+            broker.filter(Broker::isActive).isEmpty() || !BrokerWatch.hasUsableDisk(storage)));
   }
 
   private void add(String topic, int index, Partition partition) {
