@@ -112,11 +112,11 @@ final class Drain extends AdminCommand {
       DescribeBalanceResponse balance = retries.get(() -> client.balance(0));
       BalancedBroker state =
           find(balance, broker).orElseThrow(() -> new IOException("there is no broker " + broker));
-      if (state.replicas() == 0) {
-        return;
-      }
       if (!BrokerMode.forId(state.mode()).filter(BrokerMode::isLeaving).isPresent()) {
         throw new IOException("the drain of broker " + broker + " was cancelled");
+      }
+      if (state.replicas() == 0) {
+        return;
       }
       if (balance.isPaused()) {
         throw new IOException(

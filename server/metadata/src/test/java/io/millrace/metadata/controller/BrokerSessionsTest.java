@@ -398,6 +398,7 @@ class BrokerSessionsTest {
           register(sessions, 3);
           beat(runtime, sessions, 3);
           assertThat(tryRegister(sessions, 1)).isEqualTo(ErrorCode.NONE);
+          runtime.submit(new SetBrokerMode(2, BrokerMode.DRAINING), Deadline.NEVER);
           runtime.submit(new SetBrokerMode(2, BrokerMode.REMOVED), Deadline.NEVER);
           runtime.submit(new UnregisterBroker(2), Deadline.NEVER);
           assertThat(tryRegister(sessions, 2)).isEqualTo(ErrorCode.NONE);
