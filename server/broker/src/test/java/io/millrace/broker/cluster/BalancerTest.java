@@ -187,6 +187,17 @@ final class BalancerTest {
   }
 
   @Test
+  void aNewVoterCannotHaveAWildcardAddress() {
+    try (GrowingCluster test = with()) {
+      for (String host : List.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0")) {
+        Net.Endpoint address = new Net.Endpoint(host, 9093);
+        assertThat(test.tryOrder(operations -> operations.addVoter(4, address)))
+            .contains("is a wildcard address");
+      }
+    }
+  }
+
+  @Test
   void aVoterIsNotRemoved() {
     try (GrowingCluster test = with()) {
       assertThat(test.tryOrder(operations -> operations.setMode(3, BrokerMode.REMOVED)))

@@ -310,7 +310,8 @@ public final class BrokerLifecycle implements ImageListener {
         case BROKER_ID_NOT_REGISTERED ->
             refuse(
                 error
-                    + ": this node was removed from its cluster. Do not start it again, or empty its data directories to add it as a new node");
+                    + ": this node was removed from its cluster. Do not start it again, or empty its data directories to add it as a new node. "
+                    + Removal.VOTER_ADVICE);
         case INCONSISTENT_CLUSTER_ID, UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED ->
             refuse("the controller does not register broker " + brokerId + ": " + error);
         default -> {

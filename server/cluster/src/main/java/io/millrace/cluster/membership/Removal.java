@@ -20,6 +20,10 @@ public final class Removal implements ImageListener {
   private static final Logger LOG = LoggerFactory.getLogger(Removal.class);
   private static final String FILE = "millrace-removed";
 
+  /// The other voters refuse an initial voter whose directory is new.
+  static final String VOTER_ADVICE =
+      "A former voter then needs controller.quorum.bootstrap.servers instead of controller.quorum.voters, and 'millrace cluster add-voter'";
+
   private final Disk disk;
   private final Path directory;
   private final int brokerId;
@@ -40,8 +44,8 @@ public final class Removal implements ImageListener {
   static void refuse(Disk disk, Path directory) throws IOException {
     if (disk.exists(directory.resolve(FILE))) {
       throw new LogDirectoryException(
-          "this node was removed from its cluster, and %s holds no records of existing topics. Do not start it again, or empty that directory to add it as a new node once 'millrace cluster remove' has finished"
-              .formatted(directory));
+          "this node was removed from its cluster, and %s holds no records of existing topics. Do not start it again, or empty that directory to add it as a new node once 'millrace cluster remove' has finished. %s"
+              .formatted(directory, VOTER_ADVICE));
     }
   }
 

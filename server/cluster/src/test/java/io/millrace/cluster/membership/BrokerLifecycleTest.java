@@ -172,6 +172,15 @@ final class BrokerLifecycleTest {
   }
 
   @Test
+  void aRemovedVoterIsToldHowToReturn() {
+    register(
+        ErrorCode.BROKER_ID_NOT_REGISTERED,
+        (_, broker) ->
+            assertThatThrownBy(broker::awaitServing)
+                .hasMessageContainingAll("controller.quorum.bootstrap.servers", "add-voter"));
+  }
+
+  @Test
   void aStartEndsWithAnErrorThatSomebodyHasToMend() {
     for (ErrorCode error : LASTING) {
       register(

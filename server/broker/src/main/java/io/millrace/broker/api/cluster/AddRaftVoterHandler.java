@@ -19,6 +19,7 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Adds a voter to the metadata quorum (KIP-853). Responds once the voters have committed the
@@ -31,6 +32,9 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
   private static final Duration FENCING_WAIT = Duration.ofSeconds(10);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /// An empty host, and the spellings of `0.0.0.0` and `::`.
+  private static final Pattern WILDCARD = Pattern.compile("\\[?[0.:]*]?");
 
   private final String clusterId;
   private final CommittedMetadata metadata;
@@ -72,6 +76,14 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
                   "A voter needs a non-negative id and the address of its controller listener")));
     }
     AddRaftVoterRequest.Listener listener = request.listeners().getFirst();
+    if (WILDCARD.matcher(listener.host()).matches()) {
+      return new Reply.Now(
+          response(
+              new Outcome(
+                  ErrorCode.INVALID_VOTER_KEY,
+                  "'%s' is a wildcard address. Give the host at which the other voters reach node %d"
+                      .formatted(listener.host(), request.voterId()))));
+    }
     Quorum.Voter voter =
         new Quorum.Voter(
             request.voterId(),
