@@ -9,6 +9,11 @@ import io.millrace.metadata.DiskUse;
 /// @param cannotCopy whether it is down, or all its disks are full or hang
 public record BrokerView(
     int id, String rack, Role role, int maxReplicas, DiskUse disk, boolean cannotCopy) {
+  /// For a broker that can copy.
+  public BrokerView(int id, String rack, Role role, int maxReplicas, DiskUse disk) {
+    this(id, rack, role, maxReplicas, disk, false);
+  }
+
   public enum Role {
     /// Gives and takes replicas.
     AVAILABLE,

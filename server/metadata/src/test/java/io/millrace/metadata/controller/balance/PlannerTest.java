@@ -2,6 +2,7 @@ package io.millrace.metadata.controller.balance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.DiskUse;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.controller.balance.BrokerView.Role;
 import io.millrace.metadata.controller.partition.Move;
@@ -31,6 +32,11 @@ final class PlannerTest {
     assertThat(counts.getMax() - counts.getMin())
         .as("%s", counts)
         .isLessThanOrEqualTo(Math.max(1, (int) (counts.getAverage() / 10)));
+  }
+
+  @Test
+  void aBrokerCanCopyByDefault() {
+    assertThat(new BrokerView(1, "", Role.AVAILABLE, 10, DiskUse.UNKNOWN).cannotCopy()).isFalse();
   }
 
   @Test
