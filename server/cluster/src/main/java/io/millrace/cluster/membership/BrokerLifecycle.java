@@ -92,8 +92,11 @@ public final class BrokerLifecycle implements ImageListener {
   /// settings. Used only by the task.
   private HeartbeatTiming timing;
 
-  /// The number of consecutive failed registrations. Used only by the task.
+  /// The number of unexpected errors since the last registration. Used only by the task.
   private int refusals;
+
+  /// The number of refusals as a duplicate since the last registration. Used only by the task.
+  private int duplicateRefusals;
 
   /// When the session that the last heartbeat renewed expires.
   private volatile Deadline sessionEnd;
@@ -268,10 +271,10 @@ public final class BrokerLifecycle implements ImageListener {
     String problem =
         "Another broker with id %d is running. Give this one a node.id of its own"
             .formatted(brokerId);
-    if (++refusals == TELLING_REFUSALS) {
+    if (++duplicateRefusals == TELLING_REFUSALS) {
       LOG.warn("{}", problem);
     }
-    Duration refusedFor = REGISTRATION_RETRY.multipliedBy(refusals);
+    Duration refusedFor = REGISTRATION_RETRY.multipliedBy(duplicateRefusals);
     if (refusedFor.minus(DUPLICATE_LIMIT).compareTo(timing.sessionTimeout()) > 0) {
       refuse(problem);
     }
@@ -292,6 +295,7 @@ public final class BrokerLifecycle implements ImageListener {
           registration.disks().noteRegistered(response.brokerEpoch(), response.wentBack());
           brokerEpoch = response.brokerEpoch();
           refusals = 0;
+          duplicateRefusals = 0;
           moveTo(State.REGISTERING, State.FENCED);
         }
         // The previous process's session has not expired yet, or another controller is taking over.

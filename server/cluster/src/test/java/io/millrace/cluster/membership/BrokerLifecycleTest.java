@@ -67,7 +67,8 @@ final class BrokerLifecycleTest {
 
   /// A controller that answers the first registration with an error.
   private static final class Controller implements ControllerChannel {
-    private final ErrorCode error;
+    private ErrorCode error;
+    private boolean keepsRefusing;
     private int registrationCount;
     private long heartbeatEpoch = -1;
     private long committedOffset = -1;
@@ -80,7 +81,7 @@ final class BrokerLifecycleTest {
     @Override
     public ApiMessage send(ApiKey api, short version, ApiMessage request, Deadline deadline) {
       if (api == ApiKey.BROKER_REGISTRATION) {
-        return registrationCount++ == 0
+        return registrationCount++ == 0 || keepsRefusing
             ? BrokerRegistrationResponse.builder().errorCode(error.code()).build()
             : BrokerRegistrationResponse.builder().brokerEpoch(EPOCH).build();
       }
@@ -178,6 +179,24 @@ final class BrokerLifecycleTest {
         (_, broker) ->
             assertThatThrownBy(broker::awaitServing)
                 .hasMessageContainingAll("controller.quorum.bootstrap.servers", "add-voter"));
+  }
+
+  @Test
+  void aDuplicateGivesUpAfterAMinuteWhateverFailedBefore() {
+    register(
+        ErrorCode.UNKNOWN_SERVER_ERROR,
+        (controller, broker) -> {
+          controller.keepsRefusing = true;
+          host.clock().sleep(Duration.ofMinutes(3));
+          controller.error = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
+          long beginNanos = host.clock().nanos();
+
+          assertThatThrownBy(broker::awaitServing)
+              .isInstanceOf(IOException.class)
+              .hasMessageContaining("a node.id of its own");
+          assertThat(Duration.ofNanos(host.clock().nanos() - beginNanos))
+              .isBetween(Duration.ofMinutes(1), Duration.ofMinutes(2));
+        });
   }
 
   @Test
