@@ -42,12 +42,6 @@ final class Replicate extends AdminCommand {
         throw new IOException(
             "only %d brokers run, which is too few for %d replicas".formatted(running, factor));
       }
-      long staying = cluster.brokers().stream().filter(Successors::takesReplicas).count();
-      if (staying < factor) {
-        throw new IOException(
-            "only %d running brokers are not draining, which is too few for %d replicas: add a broker, or cancel the drain"
-                .formatted(staying, factor));
-      }
       Set<TopicPartition> inProgress = reassignments.inProgress();
       ReplicatePlan plan =
           new ReplicatePlan(factor, cluster.brokers(), client.topics(), inProgress);
@@ -55,6 +49,11 @@ final class Replicate extends AdminCommand {
         requireNoHiddenReplicas(client);
         out.printf("every partition has at least %d replicas in sync%n", factor);
         return;
+      }
+      if (plan.needsMoreBrokers()) {
+        throw new IOException(
+            "only %d running brokers are not draining, which is too few for %d replicas: add a broker, or cancel the drain"
+                .formatted(plan.staying(), factor));
       }
       if (plan.isStuck()) {
         throw new IOException(

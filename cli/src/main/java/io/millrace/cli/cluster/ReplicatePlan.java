@@ -17,6 +17,7 @@ import java.util.TreeSet;
 /// Chooses the brokers for additional replicas of partitions that have too few ([Successors]).
 final class ReplicatePlan {
   private final int factor;
+  private final long staying;
   private final Successors successors;
   private final Set<TopicPartition> inProgress;
   private final List<Target> targets = new ArrayList<>();
@@ -24,6 +25,7 @@ final class ReplicatePlan {
   private final SortedSet<Integer> missing = new TreeSet<>();
   private int lacking;
   private int waiting;
+  private boolean needsMoreBrokers;
 
   /// @param factor how many replicas each partition is to have at least
   /// @param inProgress partitions that are being reassigned, which are left alone
@@ -33,6 +35,7 @@ final class ReplicatePlan {
       List<DescribeTopicPartitionsResponseTopic> topics,
       Set<TopicPartition> inProgress) {
     this.factor = factor;
+    this.staying = brokers.stream().filter(Successors::takesReplicas).count();
     this.inProgress = inProgress;
     this.successors = new Successors(brokers, topics);
     brokers.stream()
@@ -58,6 +61,10 @@ final class ReplicatePlan {
       }
       return;
     }
+    if (staying < factor) {
+      needsMoreBrokers = true;
+      return;
+    }
     while (replicas.size() < factor) {
       replicas.add(successors.choose(replicas).orElseThrow());
     }
@@ -67,6 +74,16 @@ final class ReplicatePlan {
   /// The number of partitions that have too few in-sync replicas.
   int lacking() {
     return lacking;
+  }
+
+  /// The number of brokers that take new replicas.
+  long staying() {
+    return staying;
+  }
+
+  /// Whether a partition needs new replicas, and too few brokers take them.
+  boolean needsMoreBrokers() {
+    return needsMoreBrokers;
   }
 
   List<Target> targets() {

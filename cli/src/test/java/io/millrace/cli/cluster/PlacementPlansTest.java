@@ -116,6 +116,19 @@ final class PlacementPlansTest {
   }
 
   @Test
+  void aDrainIsInTheWayOnlyOfNewReplicas() {
+    brokers.add(broker(1, null).build());
+    brokers.add(broker(2, null).mode(BrokerMode.DRAINING.id()).build());
+
+    ReplicatePlan done = new ReplicatePlan(2, brokers, List.of(topic(List.of(1, 2))), Set.of());
+    ReplicatePlan open = new ReplicatePlan(2, brokers, List.of(topic(List.of(1))), Set.of());
+
+    assertThat(done.lacking()).isZero();
+    assertThat(done.needsMoreBrokers()).isFalse();
+    assertThat(open.needsMoreBrokers()).isTrue();
+  }
+
+  @Test
   void whoseReplicaIsNotThereIsNamed() {
     brokers.add(broker(1, null).build());
     brokers.add(broker(2, null).isFenced(true).build());
