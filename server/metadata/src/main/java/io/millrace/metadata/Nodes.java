@@ -9,11 +9,13 @@ import io.millrace.metadata.record.UnfenceBrokerRecord;
 import io.millrace.metadata.record.UnregisterBrokerRecord;
 import io.millrace.metadata.record.UnregisterControllerRecord;
 import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
@@ -22,12 +24,16 @@ import org.pcollections.TreePMap;
 /// returns the nodes after one record, and adds the ids of changed brokers to `changed`.
 ///
 /// @param removed the last registration of brokers that an operator has removed. It stays when the
-///   id is used again, because the old machine may return
+///   id is used again, because the old machine may return. Its log directories include those of
+///   the machines that were removed under that id before, newest first
 public record Nodes(
     PSortedMap<Integer, Broker> brokers,
     PSortedMap<Integer, RegisteredController> controllers,
     PSortedMap<Integer, BrokerStorage> storage,
     PSortedMap<Integer, Broker> removed) {
+  /// How many directories of earlier machines are remembered for one id.
+  private static final int MAX_EARLIER_DIRECTORIES = 64;
+
   static final Nodes NONE =
       new Nodes(TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
@@ -67,7 +73,26 @@ public record Nodes(
         brokers.minus(id),
         controllers,
         storage.minus(id),
-        last != null && last.mode() == BrokerMode.REMOVED ? removed.plus(id, last) : removed);
+        last != null && last.mode() == BrokerMode.REMOVED
+            ? removed.plus(id, withEarlierDirectories(last))
+            : removed);
+  }
+
+  private Broker withEarlierDirectories(Broker last) {
+    @Nullable Broker earlier = removed.get(last.id());
+    if (earlier == null) {
+      return last;
+    }
+    Stream<Uuid> kept = earlier.logDirs().stream().limit(MAX_EARLIER_DIRECTORIES);
+    return new Broker(
+        last.id(),
+        last.incarnationId(),
+        last.epoch(),
+        last.endpoints(),
+        last.rack(),
+        Stream.concat(last.logDirs().stream(), kept).toList(),
+        last.features(),
+        last.state());
   }
 
   Nodes apply(RegisterControllerRecord record) {

@@ -412,6 +412,28 @@ class BrokerSessionsTest {
   }
 
   @Test
+  void aBoundedNumberOfRemovedMachinesStaysOut() {
+    run(
+        (runtime, sessions) -> {
+          register(sessions, 3);
+          for (int machine = 1; machine <= 66; machine++) {
+            beat(runtime, sessions, 3);
+            assertThat(tryRegister(sessions, machine)).isEqualTo(ErrorCode.NONE);
+            runtime.submit(new SetBrokerMode(2, BrokerMode.DRAINING), Deadline.NEVER);
+            runtime.submit(new SetBrokerMode(2, BrokerMode.REMOVED), Deadline.NEVER);
+            runtime.submit(new UnregisterBroker(2), Deadline.NEVER);
+          }
+
+          ClusterImage image = runtime.image();
+          assertThat(ClusterImage.of(image.offset(), image.epoch(), image.toRecords()).nodes())
+              .isEqualTo(image.nodes());
+          assertThat(tryRegister(sessions, 66)).isEqualTo(ErrorCode.BROKER_ID_NOT_REGISTERED);
+          assertThat(tryRegister(sessions, 2)).isEqualTo(ErrorCode.BROKER_ID_NOT_REGISTERED);
+          assertThat(tryRegister(sessions, 1)).isEqualTo(ErrorCode.NONE);
+        });
+  }
+
+  @Test
   void aBrokerHandsOverBeforeItStops() {
     run(
         (runtime, sessions) -> {
