@@ -3,6 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.host.Net;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
@@ -36,7 +37,7 @@ final class ClusterStatus extends AdminCommand {
     DescribeClusterResponse cluster = client.cluster();
     List<DescribeTopicPartitionsResponseTopic> topics = client.topics();
     Map<String, Integer> minIsr = minIsr(client, topics);
-    PartitionReport report = new PartitionReport();
+    PartitionReport report = new PartitionReport(minIsr.isEmpty() ? Map.of() : adding(client));
     for (DescribeTopicPartitionsResponseTopic topic : topics) {
       String name = ClusterOperations.name(topic);
       topic
@@ -108,6 +109,16 @@ final class ClusterStatus extends AdminCommand {
       return QuorumReport.of(client.quorum(CONTROLLER_TIMEOUT));
     } catch (IOException e) {
       return QuorumReport.UNKNOWN;
+    }
+  }
+
+  /// The replicas that reassignments add, if the controller tells. None for Apache Kafka, where they
+  /// count towards `min.insync.replicas`.
+  private static Map<TopicPartition, List<Integer>> adding(ClusterOperations client) {
+    try {
+      return client.hasBalancer() ? client.reassignments(CONTROLLER_TIMEOUT) : Map.of();
+    } catch (IOException e) {
+      return Map.of();
     }
   }
 

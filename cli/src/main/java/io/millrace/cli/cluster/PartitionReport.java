@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.text.Table;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -27,7 +28,13 @@ final class PartitionReport {
 
   private final TreeMap<Integer, Load> loads = new TreeMap<>();
   private final List<Impaired> impaired = new ArrayList<>();
+  private final Map<TopicPartition, List<Integer>> adding;
   private int partitions;
+
+  /// @param adding the replicas that reassignments add
+  PartitionReport(Map<TopicPartition, List<Integer>> adding) {
+    this.adding = adding;
+  }
 
   /// The load of one node.
   static final class Load {
@@ -37,14 +44,16 @@ final class PartitionReport {
   }
 
   /// A partition that lacks a replica or a leader.
+  ///
+  /// @param copies how many missing replicas are still being copied. Commits do not need them
   private record Impaired(
-      String name, int leader, List<Integer> isr, List<Integer> missing, int minIsr, long sinceMs) {
+      String name, int leader, List<Integer> isr, List<Integer> missing, long copies, int minIsr, long sinceMs) {
     boolean hasLeader() {
       return leader >= 0;
     }
 
     boolean isBelowMinIsr() {
-      return isr.size() < Math.min(minIsr, isr.size() + missing.size());
+      return isr.size() < Math.min(minIsr, isr.size() + missing.size() - copies);
     }
 
     List<String> cells(Instant now, ZoneId zone) {
@@ -73,7 +82,12 @@ final class PartitionReport {
     if (leader < 0 || !missing.isEmpty()) {
       String name = topic + "-" + partition.partitionIndex();
       long sinceMs = partition.sinceMs();
-      impaired.add(new Impaired(name, leader, isr, missing, minIsr, sinceMs));
+      List<Integer> eligible = partition.eligibleLeaderReplicas();
+      long copies =
+          adding.getOrDefault(new TopicPartition(topic, partition.partitionIndex()), List.of()).stream()
+              .filter(node -> missing.contains(node) && (eligible == null || !eligible.contains(node)))
+              .count();
+      impaired.add(new Impaired(name, leader, isr, missing, copies, minIsr, sinceMs));
     }
   }
 

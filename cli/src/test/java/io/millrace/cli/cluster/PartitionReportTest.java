@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -9,12 +10,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class PartitionReportTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
 
-  private final PartitionReport report = new PartitionReport();
+  private PartitionReport report = new PartitionReport(Map.of());
 
   private void add(int index, int leader, List<Integer> isr, Duration impairedFor) {
     long sinceMs = NOW.minus(impairedFor).toEpochMilli();
@@ -58,6 +60,20 @@ final class PartitionReportTest {
     assertThat(report.load(3).outOfSync).isEqualTo(4);
     assertThat(report.load(1).leads).isEqualTo(2);
     assertThat(report.load(2).replicas).isEqualTo(5);
+  }
+
+  @Test
+  void replicasThatAreBeingCopiedDoNotCountTowardsTheMinimum() {
+    report =
+        new PartitionReport(
+            Map.of(
+                new TopicPartition("orders", 0), List.of(2, 3),
+                new TopicPartition("orders", 1), List.of(3)));
+    add(0, 1, List.of(1), Duration.ZERO);
+    assertThat(print()).contains("0 below min.insync.replicas").doesNotContain("BELOW");
+
+    add(1, 1, List.of(1), Duration.ZERO);
+    assertThat(print()).contains("1 below min.insync.replicas", "BELOW");
   }
 
   @Test

@@ -584,15 +584,22 @@ public final class ClusterOperations {
 
   /// Returns the reassignments in progress, each with the brokers that it adds.
   public Map<TopicPartition, List<Integer>> reassignments() throws IOException {
+    return reassignments(cluster.settings().requestTimeout());
+  }
+
+  /// Like [#reassignments()]. Without an active controller, this fails after `timeout`.
+  public Map<TopicPartition, List<Integer>> reassignments(Duration timeout) throws IOException {
     var response =
         (ListPartitionReassignmentsResponse)
             send(
+                anyBroker(),
                 ApiKey.LIST_PARTITION_REASSIGNMENTS,
                 0,
                 ListPartitionReassignmentsRequest.builder()
-                    .timeoutMs(controllerTimeoutMs())
+                    .timeoutMs(controllerTimeoutMs(timeout))
                     .topics(null)
-                    .build());
+                    .build(),
+                timeout);
     check(response.errorCode(), response.errorMessage());
     Map<TopicPartition, List<Integer>> adding = new TreeMap<>();
     for (var topic : response.topics()) {
@@ -676,7 +683,11 @@ public final class ClusterOperations {
 
   /// Shorter than the request timeout, so that the controller's error arrives in time.
   private int controllerTimeoutMs() {
-    return Math.toIntExact(cluster.settings().requestTimeout().toMillis() * 9 / 10);
+    return controllerTimeoutMs(cluster.settings().requestTimeout());
+  }
+
+  private static int controllerTimeoutMs(Duration requestTimeout) {
+    return Math.toIntExact(requestTimeout.toMillis() * 9 / 10);
   }
 
   private ApiMessage send(ApiKey api, int version, ApiMessage request) throws IOException {
