@@ -252,7 +252,8 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
       return false;
     }
     // A missing heartbeat or connection suggests a restart. That is too little for another machine
-    // to take over: a new controller has heard from nobody yet. A single node is never fenced.
+    // to take over: a new controller has not received any heartbeat yet. A single node is never
+    // fenced.
     boolean isElsewhere =
         Collections.disjoint(before.get().logDirs(), command.logDirs())
             && !before.get().endpoints().equals(command.endpoints());

@@ -1,6 +1,7 @@
 package io.millrace.broker.api.cluster;
 
 import io.millrace.broker.api.ControllerReply;
+import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.listeners.request.ApiHandler;
@@ -8,7 +9,6 @@ import io.millrace.listeners.request.Reply;
 import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
-import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.ApiMessage;
@@ -31,21 +31,19 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
   /// A broker that was restarted to become a voter is fenced within this time.
   private static final Duration FENCING_WAIT = Duration.ofSeconds(10);
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-
   /// An empty host, and the spellings of `0.0.0.0` and `::`.
   private static final Pattern WILDCARD = Pattern.compile("\\[?[0.:]*]?");
 
   private final String clusterId;
-  private final CommittedMetadata metadata;
+  private final ClusterMetadata metadata;
   private final Quorum quorum;
   private final Clock clock;
 
   public AddRaftVoterHandler(String clusterId, Quorum quorum, Clock clock) {
-    this(clusterId, quorum, () -> ClusterImage.EMPTY, clock);
+    this(clusterId, quorum, new ClusterMetadata(() -> ClusterImage.EMPTY, clock), clock);
   }
 
-  AddRaftVoterHandler(String clusterId, Quorum quorum, CommittedMetadata metadata, Clock clock) {
+  AddRaftVoterHandler(String clusterId, Quorum quorum, ClusterMetadata metadata, Clock clock) {
     this.metadata = metadata;
     this.clusterId = clusterId;
     this.quorum = quorum;
@@ -115,24 +113,30 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
   /// A new node with the id of a running broker has to stop, and the quorum would miss its vote.
   private void awaitFreeId(int id, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    while (isOnlyABroker(id)) {
-      if (clock.isPast(deadline)) {
-        throw new CommandFailedException(
-            ErrorCode.INVALID_VOTER_KEY,
-            "Node %d is a running broker, and no controller. Restart it with both roles, or give the new node a node.id of its own"
-                .formatted(id));
-      }
-      clock.sleep(POLL_INTERVAL);
+    ClusterImage now = metadata.committed();
+    if (!isOnlyABroker(now, id) || isInQuorum(id)) {
+      return;
+    }
+    boolean isFree =
+        metadata.awaitInForce(
+            image -> image.offset() > now.offset() && !isOnlyABroker(image, id), deadline);
+    if (!isFree && !isInQuorum(id)) {
+      throw new CommandFailedException(
+          ErrorCode.INVALID_VOTER_KEY,
+          "Node %d is a running broker, and no controller. Restart it with both roles, or give the new node a node.id of its own"
+              .formatted(id));
     }
   }
 
-  private boolean isOnlyABroker(int id) {
-    ClusterImage image = metadata.committed();
-    Quorum.Description now = quorum.describe();
+  private static boolean isOnlyABroker(ClusterImage image, int id) {
     return image.broker(id).filter(broker -> !broker.fenced()).isPresent()
-        && !image.nodes().controllers().containsKey(id)
-        && Stream.concat(now.replicas().stream(), now.observers().stream())
-            .noneMatch(each -> each.nodeId() == id);
+        && !image.nodes().controllers().containsKey(id);
+  }
+
+  private boolean isInQuorum(int id) {
+    Quorum.Description now = quorum.describe();
+    return Stream.concat(now.replicas().stream(), now.observers().stream())
+        .anyMatch(each -> each.nodeId() == id);
   }
 
   private static ApiMessage response(Outcome outcome) {

@@ -157,8 +157,8 @@ public record RegisterBroker(
     return new IncrementalAlterConfigs(List.of(change), false).decide(situation).records();
   }
 
-  /// A broker that was down during its removal has not heard of it. With new directories, its id is
-  /// free again. The refusal of a broker that has a directory of a removed one.
+  /// Returns the refusal of a broker that has a directory of a removed one: it may have been down
+  /// during its removal. With new directories, its id is free again.
   public Optional<Outcome> removal(ClusterImage image) {
     return Optional.ofNullable(image.nodes().removed().get(brokerId))
         .filter(last -> !Collections.disjoint(last.logDirs(), logDirs))
