@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
+import io.millrace.metadata.log.MetadataLogException;
 import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.quorum.Reconfigurations.Nodes;
 import java.io.IOException;
@@ -39,6 +40,9 @@ final class Membership {
   private static final Duration CONFIRMATION_INTERVAL = Duration.ofSeconds(2);
   private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
+  /// For how long a voter with this node's id may follow the leader while this node does not.
+  private static final Duration REPLACED_LIMIT = Duration.ofSeconds(10);
+
   private final Host host;
   private final QuorumTransport transport;
   private final RaftPeer self;
@@ -47,6 +51,7 @@ final class Membership {
   private final AtomicBoolean isAsking = new AtomicBoolean();
 
   private volatile Deadline nextConfirmation;
+  private volatile Deadline replacedAt = Deadline.NEVER;
 
   /// The role last set in the engine, which starts as a voter. Null if another class has set it.
   @GuardedBy("lock")
@@ -70,6 +75,9 @@ final class Membership {
     boolean standForElection(boolean isVoter) throws IOException;
 
     boolean isClosing();
+
+    /// Ends the node.
+    void fail(IOException reason);
   }
 
   Membership(Host host, QuorumTransport transport, Voter self, Engine engine) {
@@ -119,6 +127,7 @@ final class Membership {
     RaftServer.Division division = engine.division();
     Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
     if (voters.isEmpty() || (isAmong(voters) && division.getInfo().getLeaderId() != null)) {
+      replacedAt = Deadline.NEVER;
       nextConfirmation = host.clock().deadlineIn(CONFIRMATION_INTERVAL);
     } else if (host.clock().isPast(nextConfirmation)) {
       nextConfirmation = host.clock().deadlineIn(CONFIRMATION_INTERVAL);
@@ -147,6 +156,7 @@ final class Membership {
         if (response == Response.CONFIRMED) {
           return;
         }
+        replacedAt = Deadline.NEVER;
         if (clock.isPast(warning)) {
           warning = clock.deadlineIn(WARNING_INTERVAL);
           warn(response);
@@ -201,7 +211,7 @@ final class Membership {
           // The leader may have been added after this node's configuration.
           response = request(Peers.decode(RpcMessage.content(response)));
         }
-        RpcMessage.answered(response);
+        endIfReplaced(RpcMessage.answered(response));
         return Response.CONFIRMED;
       } catch (IOException e) {
         // A node that does not lead fails otherwise.
@@ -211,6 +221,23 @@ final class Membership {
       }
     }
     return result;
+  }
+
+  /// Ends a removed node whose id another voter has now: no leader will ever call it. One response
+  /// proves nothing, because the other address may be a second name of this node. But then the node
+  /// soon hears from the leader.
+  private void endIfReplaced(ByteBuffer voterElsewhere) throws IOException {
+    if (!voterElsewhere.hasRemaining()) {
+      replacedAt = Deadline.NEVER;
+    } else if (replacedAt.isNever()) {
+      replacedAt = host.clock().deadlineIn(REPLACED_LIMIT);
+    } else if (host.clock().isPast(replacedAt)) {
+      Voter other = Peers.decode(voterElsewhere);
+      engine.fail(
+          new MetadataLogException(
+              "This node was replaced: voter %d runs at %s:%d now. Do not start it again. To add it as a new node, give it empty data directories, a node.id of its own, and controller.quorum.bootstrap.servers instead of controller.quorum.voters"
+                  .formatted(other.nodeId(), other.host(), other.port())));
+    }
   }
 
   private ByteBuffer request(Voter to) throws IOException, InterruptedException {

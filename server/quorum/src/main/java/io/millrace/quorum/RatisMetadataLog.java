@@ -320,6 +320,11 @@ public final class RatisMetadataLog implements MetadataLog {
       return isClosing;
     }
 
+    @Override
+    public void fail(IOException reason) {
+      Objects.requireNonNull(handOver).fail(reason);
+    }
+
     /// A node that becomes an observer keeps its role in the engine.
     @Override
     public boolean standForElection(boolean isVoter) throws IOException {
@@ -509,7 +514,8 @@ public final class RatisMetadataLog implements MetadataLog {
     }
     try {
       return started().observe(node)
-          ? RpcMessage.answer(ByteBuffer.allocate(0))
+          ? RpcMessage.answer(
+              started().findElsewhere(node).map(Peers::encode).orElse(ByteBuffer.allocate(0)))
           : RpcMessage.error(new ServerNotReadyException("the change is in progress"));
     } catch (CommandFailedException e) {
       return RpcMessage.error(e);

@@ -408,6 +408,14 @@ final class RatisQuorum implements Quorum {
     }
   }
 
+  /// The voter that has the id of `node` and responds to this leader at another address.
+  Optional<Voter> findElsewhere(Voter node) throws CommandFailedException {
+    Duration limit = settings.electionTimeoutMax();
+    return find(changes.nodesAsLeader().voters(), node.nodeId(), node.directoryId())
+        .filter(each -> !Addresses.isAt(each, node))
+        .filter(each -> isRecent(Peers.id(each), FollowerInfo::getLastRpcResponseTime, limit));
+  }
+
   private static Optional<Voter> find(List<Voter> nodes, int nodeId, Uuid directoryId) {
     return nodes.stream()
         .filter(each -> each.nodeId() == nodeId && each.directoryId().equals(directoryId))

@@ -24,6 +24,7 @@ final class RpcMessage {
   static final byte EXCHANGE_MARKS = 6;
 
   /// A node that was removed from the voters asks the leader to make it an observer ([Membership]).
+  /// The response names the voter that has its id at another address, if there is one.
   static final byte OBSERVE = 7;
 
   /// The content belongs to [Witnesses].

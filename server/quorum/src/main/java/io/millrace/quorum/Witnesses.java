@@ -337,7 +337,8 @@ final class Witnesses {
     }
     LOG.error(
         "This voter is at term {} and index {} of the metadata log, but voter {} has seen it at"
-            + " term {} and index {}: its directory comes from a backup or a snapshot. It takes"
+            + " term {} and index {}: its directory comes from a backup or a snapshot, or"
+            + " another machine has taken over its node.id. It takes"
             + " no part in elections until it has caught up with a leader, or until all voters"
             + " are running. If one of them is lost for good, stop the others and delete {} on"
             + " each; changes of the metadata may then be lost",

@@ -79,6 +79,47 @@ final class FormerVoterTest {
   }
 
   @Test
+  void itEndsIfAnotherVoterHasItsId() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      var _ = startWithObserver(quorum);
+      QuorumSettings old = quorum.settings(2, List.of());
+      quorum.stop(2);
+      quorum.network.move(2, ".example");
+      Voter successor = quorum.network.whereItIs(SECOND);
+      Path machine = directory.resolve("successor");
+      quorum.host.disk().createDirectories(machine);
+      TestQuorum.Node second =
+          quorum.open(
+              new QuorumSettings(
+                  successor,
+                  old.clusterId(),
+                  machine.resolve(QuorumSettings.DIRECTORY),
+                  List.of(),
+                  old.electionTimeoutMin(),
+                  old.electionTimeoutMax(),
+                  old.entriesBetweenSnapshots()));
+      second.log().follow(second.recorder());
+      change(quorum, leader -> leader.addVoter(successor, Deadline.NEVER));
+      quorum.awaitEverywhere(quorum.commit("replaced"));
+
+      RatisMetadataLog returned = RatisMetadataLog.open(quorum.host, old, quorum.network.from(2));
+      try {
+        returned.follow(new Recorder());
+        while (quorum.failures.isEmpty()) {
+          quorum.host.clock().sleep(QuorumRpc.RETRY_PAUSE);
+        }
+      } finally {
+        returned.halt();
+      }
+
+      assertThat(quorum.failures.removeFirst())
+          .hasMessageContainingAll("voter 2 runs at node2.example:9093", "a node.id of its own");
+      quorum.commit("afterwards");
+      quorum.assertAllEqual();
+    }
+  }
+
+  @Test
   void aPromotionAtAWrongAddressLeavesItAnObserver() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
       Quorum leader = startWithObserver(quorum);
