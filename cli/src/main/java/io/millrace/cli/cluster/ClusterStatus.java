@@ -112,8 +112,8 @@ final class ClusterStatus extends AdminCommand {
     }
   }
 
-  /// The replicas that reassignments add, if the controller tells. None for Apache Kafka, where they
-  /// count towards `min.insync.replicas`.
+  /// The replicas that reassignments add, if the controller tells. None for Apache Kafka, where
+  /// they count towards `min.insync.replicas`.
   private static Map<TopicPartition, List<Integer>> adding(ClusterOperations client) {
     try {
       return client.hasBalancer() ? client.reassignments(CONTROLLER_TIMEOUT) : Map.of();

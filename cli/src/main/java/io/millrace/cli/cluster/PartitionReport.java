@@ -47,7 +47,13 @@ final class PartitionReport {
   ///
   /// @param copies how many missing replicas are still being copied. Commits do not need them
   private record Impaired(
-      String name, int leader, List<Integer> isr, List<Integer> missing, long copies, int minIsr, long sinceMs) {
+      String name,
+      int leader,
+      List<Integer> isr,
+      List<Integer> missing,
+      long copies,
+      int minIsr,
+      long sinceMs) {
     boolean hasLeader() {
       return leader >= 0;
     }
@@ -84,8 +90,11 @@ final class PartitionReport {
       long sinceMs = partition.sinceMs();
       List<Integer> eligible = partition.eligibleLeaderReplicas();
       long copies =
-          adding.getOrDefault(new TopicPartition(topic, partition.partitionIndex()), List.of()).stream()
-              .filter(node -> missing.contains(node) && (eligible == null || !eligible.contains(node)))
+          adding
+              .getOrDefault(new TopicPartition(topic, partition.partitionIndex()), List.of())
+              .stream()
+              .filter(
+                  node -> missing.contains(node) && (eligible == null || !eligible.contains(node)))
               .count();
       impaired.add(new Impaired(name, leader, isr, missing, copies, minIsr, sinceMs));
     }

@@ -24,8 +24,8 @@ import org.pcollections.TreePMap;
 /// returns the nodes after one record, and adds the ids of changed brokers to `changed`.
 ///
 /// @param removed the last registration of brokers that an operator has removed. It stays when the
-///   id is used again, because the old machine may return. Its log directories include those of
-///   the machines that were removed under that id before, newest first
+///   id is used again, because the old machine may return. Its log directories include those of the
+///   machines that were removed under that id before, newest first
 public record Nodes(
     PSortedMap<Integer, Broker> brokers,
     PSortedMap<Integer, RegisteredController> controllers,

@@ -141,7 +141,8 @@ final class BalanceRounds {
             ? 0
             : controller.submit(new CancelMoves(unable::contains), clock.deadlineIn(COMMIT_LIMIT));
     if (count > 0) {
-      LOG.warn("Cancelled {} moves to brokers {}, which are down or have no usable disk", count, unable);
+      LOG.warn(
+          "Cancelled {} moves to brokers {}, which are down or have no usable disk", count, unable);
     }
     return count;
   }
