@@ -1,10 +1,13 @@
 package io.millrace.quorum;
 
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
 
 /// Protects a voter's log from a majority that has continued from a backup. The engine forgets its
 /// commit index at a restart, so it would let their leader replace the only copy of committed
@@ -28,5 +31,49 @@ final class CommittedEntries {
                 .formatted(division.getId(), index, own.getTerm(), entry.getTerm()));
       }
     }
+  }
+
+  /// Calls `fail` and throws if the leader's snapshot is provably from another history. Otherwise
+  /// keeps a copy of what it replaces, since most such histories cannot be told from this one.
+  static void beforeSnapshot(
+      RaftServer.Division division,
+      long committedIndex,
+      InstallSnapshotRequestProto request,
+      ReplacedMetadata replaced,
+      Consumer<IOException> fail)
+      throws IOException {
+    if (committedIndex < 0 || request.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
+      return; // There is nothing to lose, or the engine refuses a deposed leader.
+    }
+    TermIndex own = division.getRaftLog().getTermIndex(committedIndex);
+    SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
+    // Below an installed snapshot, the log may still have entries that were never committed.
+    if (snapshot != null && snapshot.getIndex() >= committedIndex) {
+      own = snapshot.getTermIndex();
+    }
+    if (own == null) {
+      return; // The engine is still loading an earlier snapshot.
+    }
+    TermIndex theirs = TermIndex.valueOf(request.getSnapshotChunk().getTermIndex());
+    if (isFork(own, theirs)) {
+      IOException reason =
+          new IOException(
+              "voter %s has committed index %d in term %d, but the leader's snapshot ends at index %d in term %d: the other voters have continued from a backup. Later records are in this node's directories only: keep a copy of them. Then replace this voter as one that lost its disk (docs/cluster.md)"
+                  .formatted(
+                      division.getId(),
+                      own.getIndex(),
+                      own.getTerm(),
+                      theirs.getIndex(),
+                      theirs.getTerm()));
+      fail.accept(reason);
+      throw reason;
+    }
+    replaced.keep(own, request.getSnapshotChunk().getTotalSize());
+  }
+
+  /// Whether two committed entries cannot be in the same log, in which terms never decrease.
+  static boolean isFork(TermIndex one, TermIndex other) {
+    return (one.getIndex() <= other.getIndex() && one.getTerm() > other.getTerm())
+        || (one.getIndex() >= other.getIndex() && one.getTerm() < other.getTerm());
   }
 }

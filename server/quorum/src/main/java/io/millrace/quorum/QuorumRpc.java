@@ -62,7 +62,7 @@ final class QuorumRpc implements RaftServerRpc {
   /// Completed when no more requests are answered.
   private final CompletableFuture<AppendEntriesReplyProto> stopped = new CompletableFuture<>();
 
-  /// Held until the entries of a request are stored.
+  /// Held until the entries of a request are stored, and while the log is copied.
   private final ReentrantLock appending = new ReentrantLock();
 
   /// The dependencies of this class. They cannot be parameters, because the engine creates it.
@@ -98,6 +98,9 @@ final class QuorumRpc implements RaftServerRpc {
 
     /// Throws if a request would replace an entry that this node knows to be committed.
     void checkKeepsCommitted(AppendEntriesRequestProto request) throws IOException;
+
+    /// Throws if a snapshot contradicts a committed entry. Otherwise copies what it will replace.
+    void beforeSnapshot(InstallSnapshotRequestProto request) throws IOException;
 
     /// Called when the configuration of the quorum may have changed.
     void onConfiguration() throws IOException;
@@ -366,6 +369,19 @@ final class QuorumRpc implements RaftServerRpc {
     }
   }
 
+  private InstallSnapshotReplyProto receiveSnapshot(InstallSnapshotRequestProto request)
+      throws IOException {
+    if (request.hasSnapshotChunk() && request.getSnapshotChunk().getRequestIndex() == 0) {
+      appending.lock();
+      try {
+        wiring.beforeSnapshot(request);
+      } finally {
+        appending.unlock();
+      }
+    }
+    return server.installSnapshot(request);
+  }
+
   private AppendEntriesReplyProto appendOrStop(AppendEntriesRequestProto request)
       throws IOException {
     CompletableFuture<AppendEntriesReplyProto> appended = server.appendEntriesAsync(request);
@@ -455,7 +471,7 @@ final class QuorumRpc implements RaftServerRpc {
             case RpcMessage.INSTALL_SNAPSHOT -> {
               InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(content);
               checkAddressee(request.getServerRequest());
-              yield server.installSnapshot(request);
+              yield receiveSnapshot(request);
             }
             case RpcMessage.START_LEADER_ELECTION ->
                 server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(content));

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
@@ -179,6 +180,13 @@ public final class RatisMetadataLog implements MetadataLog {
     @Override
     public void checkKeepsCommitted(AppendEntriesRequestProto request) throws IOException {
       CommittedEntries.checkKept(division(), shadow.committedIndex(), request);
+    }
+
+    @Override
+    public void beforeSnapshot(InstallSnapshotRequestProto request) throws IOException {
+      ReplacedMetadata replaced = new ReplacedMetadata(host.disk(), settings);
+      CommittedEntries.beforeSnapshot(
+          division(), shadow.committedIndex(), request, replaced, this::fail);
     }
 
     @Override

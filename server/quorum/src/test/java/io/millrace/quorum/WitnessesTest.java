@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -191,6 +192,73 @@ class WitnessesTest {
       quorum.kill(1);
       quorum.failures.clear();
       quorum.commit("without 1");
+    }
+  }
+
+  @Test
+  void onlyTermsThatFitNoLogProveAFork() {
+    TermIndex own = TermIndex.valueOf(5, 100);
+    assertThat(
+            List.of(
+                own,
+                TermIndex.valueOf(5, 200),
+                TermIndex.valueOf(6, 101),
+                TermIndex.valueOf(4, 99)))
+        .noneMatch(snapshot -> CommittedEntries.isFork(own, snapshot));
+    assertThat(
+            List.of(
+                TermIndex.valueOf(4, 200),
+                TermIndex.valueOf(4, 100),
+                TermIndex.valueOf(6, 100),
+                TermIndex.valueOf(6, 99)))
+        .allMatch(snapshot -> CommittedEntries.isFork(own, snapshot));
+  }
+
+  /// The majority is ahead in term and index, so the voter seems only to lag.
+  @Test
+  void metadataThatASnapshotOfARestoredMajorityReplacesCanBePutBack() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      backUpAndGoOn(quorum);
+      quorum.kill(2);
+      quorum.kill(3);
+      quorum.stop(1);
+      QuorumSettings settings = quorum.settings(1, ALL);
+      long term = QuorumDirectory.open(quorum.host, settings).progress().term();
+      copy("backup2", "node2");
+      copy("backup3", "node3");
+      quorum.startAll(new int[] {2, 3}, ALL);
+      while (quorum.leader().recorder().leadingEpoch() <= term) {
+        quorum.kill(2);
+        quorum.kill(3);
+        quorum.startAll(new int[] {2, 3}, ALL);
+      }
+      // More than a segment, so that the logs no longer reach back to the backup.
+      for (int i = 0; i < 55; i++) {
+        quorum.commit("r" + i, 20, 30_000);
+      }
+      quorum.network.loseNotesOf(1);
+      quorum.start(1, ALL);
+      quorum.awaitEverywhere(quorum.commit("another day"));
+      assertThat(quorum.node(1).recorder().snapshots()).isPositive();
+      for (int id = 1; id <= 3; id++) {
+        quorum.kill(id);
+      }
+
+      Path copies =
+          settings
+              .directory()
+              .resolve(settings.groupId().toString())
+              .resolve(ReplacedMetadata.NAME);
+      copy(copies.resolve(quorum.host.disk().list(copies).getFirst()).toString(), "kept");
+      copy("kept", settings.directory().toString());
+      copy("backup2", "node2");
+      copy("backup3", "node3");
+      quorum.network.heal();
+      quorum.startAll(new int[] {1, 2}, ALL);
+      quorum.await("voter 2 to know", () -> quorum.node(2).log().hasLostEntries());
+      quorum.start(3, ALL);
+      quorum.awaitEverywhere(quorum.commit("all"));
+      assertThat(quorum.node(3).recorder().names()).containsExactly("yesterday", "today", "all");
     }
   }
 }
