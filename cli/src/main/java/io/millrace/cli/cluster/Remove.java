@@ -85,6 +85,8 @@ final class Remove extends AdminCommand {
       awaitObserver(client, retries);
     }
     if (isBroker) {
+      // Somebody may have cancelled the drain while the vote was taken.
+      Drain.awaitEmpty(client, retries, node, out);
       retries.run(() -> client.setMode(node, BrokerMode.REMOVED));
     }
     awaitStop(client, retries, isBroker, out);

@@ -175,18 +175,6 @@ final class BalancerTest {
   }
 
   @Test
-  void aCancelledDrainStopsARemoval() {
-    try (GrowingCluster test = with("balancer.enable", "false")) {
-      test.start(4);
-      test.order(operations -> operations.setMode(4, BrokerMode.DRAINING));
-      test.order(operations -> operations.setMode(4, BrokerMode.NORMAL));
-
-      assertThat(test.tryOrder(operations -> operations.setMode(4, BrokerMode.REMOVED)))
-          .contains("broker 4 is not draining");
-    }
-  }
-
-  @Test
   void aNewVoterCannotHaveAWildcardAddress() {
     try (GrowingCluster test = with()) {
       for (String host : List.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0")) {

@@ -72,11 +72,6 @@ public record SetBrokerMode(int brokerId, BrokerMode mode) implements Command<Ou
       return Optional.of(
           "broker %d still holds %d replicas: drain it first".formatted(brokerId, held));
     }
-    if (mode == BrokerMode.REMOVED && !broker.mode().isLeaving()) {
-      return Optional.of(
-          "broker %d is not draining, so it stays. If its drain was cancelled by mistake, run 'millrace cluster remove %d' again"
-              .formatted(brokerId, brokerId));
-    }
     return mode.isLeaving() ? lackOfSuccessors(image) : Optional.empty();
   }
 
