@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Keeps a drain from deleting records that all other replicas have lost to damage. A replica that
-/// has given records up still counts as in sync, so the controller would let that happen.
+/// has given records up still counts as in sync, so the controller would not wait until it has
+/// copied them again.
 final class IntactCopies {
   private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -36,7 +37,7 @@ final class IntactCopies {
     List<String> partitions = copies.onlyOn(leaving);
     if (!partitions.isEmpty()) {
       throw new IOException(
-          "broker %d may have the last copy of records that the other replicas of %d partitions have lost, such as %s ('millrace cluster status'). Restore them from its segments (docs/durability.md#damaged-data), or give them up by moving these partitions with 'millrace cluster move'"
+          "broker %d may have the last copy of records that the other replicas of %d partitions have lost, such as %s ('millrace cluster status'). Try again in a minute, when they have copied them. Records of transactions and compacted topics have to be restored by hand (docs/durability.md#damaged-data). To go on without them, move these partitions with 'millrace cluster move'"
               .formatted(leaving, partitions.size(), partitions.getFirst()));
     }
   }

@@ -14,6 +14,7 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.repair.OtherReplicas;
 import io.millrace.storage.repair.OtherReplicas.Answer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /// Broker `id`'s replica of a log. It is read as a consumer does, so that a leader does not mistake
 /// this broker for a lagging follower.
-record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log) {
+record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log)
+    implements OtherReplicas.Peer {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLog.class);
 
   /// The version with topic ids.
@@ -49,8 +51,8 @@ record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log) {
   private static final long EARLIEST = -2;
   private static final long EARLIEST_LOCAL = -4;
 
-  /// Requests the first batches of a range.
-  Answer read(OffsetRange missing) throws InterruptedException {
+  @Override
+  public Answer read(OffsetRange missing) throws InterruptedException {
     Answer answer = ask(missing);
     return answer instanceof Answer.DamagedToo
         ? new Answer.DamagedToo(firstReadableAfter(missing.from()))

@@ -158,6 +158,17 @@ public final class PeerRecords implements OtherReplicas {
   }
 
   @Override
+  public List<Peer> inSync(PartitionLog log) {
+    ClusterImage image = metadata.committed();
+    return placement(image, log).stream()
+        .filter(placement -> placement.isr().contains(brokerId))
+        .flatMap(placement -> placement.isr().stream())
+        .filter(id -> id != brokerId && image.broker(id).filter(Broker::isActive).isPresent())
+        .<Peer>map(id -> new PeerLog(clock, peers, id, log))
+        .toList();
+  }
+
+  @Override
   public boolean verifyWholeCopy(PartitionLog log) throws IOException, InterruptedException {
     ClusterImage image = metadata.committed();
     for (int id : placement(image, log).map(this::complete).orElse(Set.of())) {

@@ -64,10 +64,15 @@ public final class DamageReports {
 
   /// Waits until a report is due, and takes it. Returns null once the reports are closed.
   public @Nullable Location take() throws InterruptedException {
+    return take(Deadline.NEVER);
+  }
+
+  /// Like [#take()], but also returns null at the deadline.
+  public @Nullable Location take(Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
-      while (!isClosed) {
-        Deadline next = Deadline.NEVER;
+      while (!isClosed && !clock.isPast(deadline)) {
+        Deadline next = deadline;
         long now = clock.nanos();
         for (Map.Entry<Location, Deadline> entry : places.entrySet()) {
           if (entry.getValue().hasPassed(now)) {
@@ -99,6 +104,16 @@ public final class DamageReports {
     lock.lock();
     try {
       return !places.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Whether [#take()] would return a report at once.
+  public boolean hasDue() {
+    lock.lock();
+    try {
+      return places.values().stream().anyMatch(clock::isPast);
     } finally {
       lock.unlock();
     }

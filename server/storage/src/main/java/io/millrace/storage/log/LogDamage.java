@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,9 @@ public final class LogDamage {
   private final Checkpoints checkpoints;
   private final Path path;
   private final Set<RecoveryCase> cases;
+
+  /// Held while the lost offsets are rewritten, which both a repair and a follower's task do.
+  private final ReentrantLock listing = new ReentrantLock();
 
   /// Whether the log has lost an end whose last offset is unknown, and has not copied it again.
   private volatile boolean isEndGuessed;
@@ -155,7 +159,22 @@ public final class LogDamage {
   /// Notes, durably, offsets that this replica or its leader has lost.
   public void noteLost(List<OffsetRange> offsets) throws IOException {
     hasNotedLoss = true;
-    LostOffsets.add(disk, path, offsets);
+    listing.lock();
+    try {
+      LostOffsets.add(disk, path, offsets);
+    } finally {
+      listing.unlock();
+    }
+  }
+
+  /// Notes, durably, lost offsets whose records this replica has again.
+  public void noteRestored(List<OffsetRange> offsets) throws IOException {
+    listing.lock();
+    try {
+      LostOffsets.remove(disk, path, offsets);
+    } finally {
+      listing.unlock();
+    }
   }
 
   /// See [LostOffsets#beforeStart].
@@ -171,7 +190,7 @@ public final class LogDamage {
       checkpoints.writeIfRecovered();
     } catch (DiskFullException e) {
       LOG.debug("no space for a checkpoint with {}, which the next start scans instead", path, e);
-      disk.open(path.resolve(LogNames.BEING_TRUNCATED), Disk.OpenMode.CREATE_IF_MISSING).close();
+      LogMarks.requireScan(disk, path);
       disk.forceDirectory(path);
       checkpoints.noteMark(path);
     }

@@ -18,6 +18,11 @@ public final class LogMarks {
 
   private LogMarks() {}
 
+  /// Makes the next start scan the whole log. The caller forces the directory.
+  static void requireScan(Disk disk, Path path) throws IOException {
+    disk.open(path.resolve(LogNames.BEING_TRUNCATED), Disk.OpenMode.CREATE_IF_MISSING).close();
+  }
+
   /// Writes a checkpoint, and removes the marks of the log in `path`. If there is no space for a
   /// checkpoint, a mark stays that makes the next start scan the whole log.
   public static void settle(LogHome home, Path path) throws IOException {

@@ -5,7 +5,6 @@ import io.millrace.host.DiskFullException;
 import io.millrace.storage.checkpoint.CompactedOffset;
 import io.millrace.storage.checkpoint.StartOffset;
 import io.millrace.storage.file.BatchHeader;
-import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.health.LogDirectoryFullException;
@@ -103,7 +102,7 @@ final class LogTruncation {
   }
 
   private void mark(Cut cut) throws IOException {
-    disk.open(path.resolve(LogNames.BEING_TRUNCATED), Disk.OpenMode.CREATE_IF_MISSING).close();
+    LogMarks.requireScan(disk, path);
     if (!cut.staysCompacted()) {
       CompactedOffset.forget(disk, path);
     }

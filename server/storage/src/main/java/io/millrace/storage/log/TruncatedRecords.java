@@ -112,11 +112,25 @@ public final class TruncatedRecords {
     }
   }
 
-  private interface Content {
-    void writeTo(Path directory) throws IOException;
+  /// Writes the files of a new directory, and forces them.
+  public interface Content<E extends Exception> {
+    void writeTo(Path directory) throws IOException, E;
   }
 
-  private Path fill(TopicPartition partition, Content content) throws IOException {
+  /// Whether a file of this name is kept for the partition.
+  public boolean has(TopicPartition partition, String file) throws IOException {
+    for (String name : names) {
+      if (LogNames.isDeparting(name, partition, LogNames.TRUNCATED_DIRECTORY)
+          && disk.exists(directory.resolve(name).resolve(file))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns a new directory with this content. An `IOException` leaves nothing behind.
+  public <E extends Exception> Path fill(TopicPartition partition, Content<E> content)
+      throws IOException, E {
     Path kept = newDirectory(partition);
     try {
       content.writeTo(kept);

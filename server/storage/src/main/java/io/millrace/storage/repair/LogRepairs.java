@@ -1,5 +1,7 @@
 package io.millrace.storage.repair;
 
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.health.DamageReports;
@@ -9,9 +11,11 @@ import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.LogSegments;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +41,12 @@ public final class LogRepairs {
 
   /// Starts repairing. Call once.
   public void start(OtherReplicas others) {
-    task = home.host().tasks().startDedicated("log-repairs", () -> run(others));
+    start(others, List::of);
+  }
+
+  /// Also looks for the records that the `reviewed` logs have given up.
+  public void start(OtherReplicas others, Supplier<List<PartitionLog>> reviewed) {
+    task = home.host().tasks().startDedicated("log-repairs", () -> run(others, reviewed));
   }
 
   public void stop() throws IOException {
@@ -47,23 +56,38 @@ public final class LogRepairs {
     }
   }
 
-  private void run(OtherReplicas others) throws InterruptedException {
-    DamageReports.Location place = home.damages().take();
-    while (place != null && !home.failure().hasHappened()) {
-      Optional<PartitionLog> log = logs.apply(place.partition());
-      RepairAttempts attempts =
-          unrepaired.computeIfAbsent(place, _ -> new RepairAttempts(home.host().clock(), others));
-      if (log.isEmpty() || tryRepair(log.get(), place, attempts)) {
-        unrepaired.remove(place);
+  private void run(OtherReplicas others, Supplier<List<PartitionLog>> reviewed)
+      throws InterruptedException {
+    Clock clock = home.host().clock();
+    LossReviews reviews = new LossReviews(clock, others);
+    Deadline nextReview = clock.deadlineIn(LossReviews.INTERVAL);
+    while (true) {
+      DamageReports.Location place = home.damages().take(nextReview);
+      if (home.damages().isClosed() || home.failure().hasHappened()) {
+        return;
+      } else if (place != null) {
+        repair(place, others);
       } else {
-        if (attempts.failures() >= ATTEMPTS_BEFORE_HANDOVER) {
-          LogSegments segments = log.get().view().segments();
-          long lostFrom = segments.get(segments.indexOf(place.offset())).baseOffset();
-          attempts.handOver(log.get(), lostFrom);
-        }
-        home.damages().addLater(place, attempts.noteFailure());
+        reviews.run(reviewed.get());
+        nextReview = clock.deadlineIn(LossReviews.INTERVAL);
       }
-      place = home.damages().take();
+    }
+  }
+
+  private void repair(DamageReports.Location place, OtherReplicas others)
+      throws InterruptedException {
+    Optional<PartitionLog> log = logs.apply(place.partition());
+    RepairAttempts attempts =
+        unrepaired.computeIfAbsent(place, _ -> new RepairAttempts(home.host().clock(), others));
+    if (log.isEmpty() || tryRepair(log.get(), place, attempts)) {
+      unrepaired.remove(place);
+    } else {
+      if (attempts.failures() >= ATTEMPTS_BEFORE_HANDOVER) {
+        LogSegments segments = log.get().view().segments();
+        long lostFrom = segments.get(segments.indexOf(place.offset())).baseOffset();
+        attempts.handOver(log.get(), lostFrom);
+      }
+      home.damages().addLater(place, attempts.noteFailure());
     }
   }
 

@@ -4,6 +4,7 @@ import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.OptionalLong;
 
 /// The other replicas of a partition, from which a damaged log recovers its lost records.
@@ -33,6 +34,15 @@ public interface OtherReplicas {
     record Unlikely() implements Answer {}
   }
 
+  /// One other replica of a log.
+  interface Peer {
+    /// The id of its broker.
+    int id();
+
+    /// Requests the first batches of the missing range.
+    Answer read(OffsetRange missing) throws InterruptedException;
+  }
+
   /// The implementation for a partition that has no other replica.
   OtherReplicas NONE =
       new OtherReplicas() {
@@ -47,6 +57,12 @@ public interface OtherReplicas {
 
   /// Requests the first batches of the missing range.
   Answer read(PartitionLog log, OffsetRange missing) throws InterruptedException;
+
+  /// The other running replicas in the ISR. Empty unless this replica is in it too, because only
+  /// then do the logs agree.
+  default List<Peer> inSync(PartitionLog log) {
+    return List.of();
+  }
 
   /// Reads the whole log of a replica that has all committed records, to find out whether it could
   /// replace this one. Throws if that is not known now.

@@ -3,8 +3,6 @@ package io.millrace.storage.repair;
 import io.millrace.host.Disk;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.BatchStatus;
-import io.millrace.protocol.record.BatchValidator;
-import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.compaction.CompactedSegment;
@@ -290,7 +288,7 @@ final class SegmentRepair {
       BatchCursor batch = RecordBatches.over(chunk.flip());
       int end = 0;
       while (batch.next()) {
-        check(batch);
+        PeerBatches.check(batch);
         write(target, batch);
         end = batch.position() + batch.sizeInBytes();
       }
@@ -318,14 +316,6 @@ final class SegmentRepair {
               ended.lastStableOffset()));
     }
     target.replace(batch.slice());
-  }
-
-  private static void check(BatchCursor batch) throws IOException {
-    try {
-      BatchValidator.validateIntegrity(batch);
-    } catch (InvalidBatchException e) {
-      throw new IOException("a batch was corrupted in transit: " + e.getMessage(), e);
-    }
   }
 
   /// Copies missing batches from other replicas. Returns false if these are not available now.
@@ -373,7 +363,7 @@ final class SegmentRepair {
       throws IOException {
     long next = missing.from();
     while (batch.next() && batch.lastOffset() < missing.to()) {
-      check(batch);
+      PeerBatches.check(batch);
       if (batch.baseOffset() < next
           || batch.partitionLeaderEpoch() != log.epochAt(batch.baseOffset())) {
         throw new IOException("another replica has different records at offset " + next);

@@ -195,6 +195,53 @@ final class SegmentRepairTest {
                             temporary.resolve("data"), 3, LogNames.LOG + LogNames.QUARANTINED)))));
   }
 
+  private void repairLate() throws Exception {
+    var peer =
+        new OtherReplicas.Peer() {
+          @Override
+          public int id() {
+            return 2;
+          }
+
+          @Override
+          public OtherReplicas.Answer read(OffsetRange missing) {
+            return new Copies(other).read(log, missing);
+          }
+        };
+    new LateRepair(log, peer).run();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void whatWasGivenUpIsCopiedLater(Damage damage) throws Exception {
+    for (long base : new long[] {3, 6, 12}) {
+      damage(host.disk(), temporary.resolve("data"), base, damage);
+      assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(base + 1)).isTrue();
+    }
+    assertThat(log.damage().lostOffsets()).isNotEmpty();
+    repairLate();
+    assertThat(Fixture.readAll(log, 0, 1 << 20)).isEqualTo(Fixture.readAll(other, 0, 1 << 20));
+    assertThat(log.damage().lostOffsets()).isEmpty();
+    assertThat(directory.truncatedRecords()).isEmpty();
+    assertHoldsForGood();
+  }
+
+  @Test
+  void whatACompactedLogHasGivenUpIsSavedOnceForARestore() throws Exception {
+    damage(host.disk(), temporary.resolve("data"), 3, Damage.END_CUT);
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(4)).isTrue();
+    log.reshaping().noteCompacted(3, log.reshaping().revision());
+    repairLate();
+    reopen();
+    repairLate();
+    assertHolds(log, 4, 5);
+    assertThat(directory.truncatedRecords()).hasSize(1);
+    String name = LogNames.file(4, LogNames.LOG + LogNames.RESTORED);
+    Files.copy(directory.truncatedRecords().getFirst().resolve(name), log.path().resolve(name));
+    reopen();
+    assertHoldsForGood();
+  }
+
   @Test
   void whatAnotherReplicaHasLostIsListedHereToo() throws Exception {
     damage(host.disk(), temporary.resolve("data"), 3, Damage.BYTE_CHANGED);
