@@ -278,6 +278,25 @@ class DamagedReplicaTest {
     }
   }
 
+  @Test
+  void damagedFilesStayWhenTheirReplicaMoves() throws IOException {
+    Node only = leader();
+    reassign(List.of(only.id()));
+    simulation.runUntil(() -> partition().replicas().size() == 1 && cluster.isWhole(), LIMIT);
+    only.crash();
+    only.host().restart();
+    simulation.run(
+        only.host(), "damage", () -> damage(only.host().disk(), Damage.LAST_SEGMENT_OVERWRITTEN));
+    only.start();
+    simulation.runUntil(() -> only.isServing() && partition().leader() == only.id(), LIMIT);
+    reassign(List.of(only.id() % 4 + 1));
+    simulation.runUntil(() -> !partition().isOn(only.id()), LIMIT);
+    simulation.runFor(Duration.ofSeconds(5));
+    assertThat(only.host().disk().exists(REPLICA)).isFalse();
+    assertThat(only.host().disk().files(DATA))
+        .anyMatch(file -> file.toString().matches(".*-truncated/.*log.quarantined"));
+  }
+
   /// Nothing would ever use it again.
   @Test
   void oneThatWasGivenToAnotherMeanwhileIsDeleted() throws IOException {

@@ -89,6 +89,8 @@ final class LaggingReplicaRepairTest {
       site.await(site.cluster::isWhole);
 
       play(site, histories, 2);
+      site.pass(Duration.ofSeconds(20));
+      assertThat(histories.getFirst().read()).as("what the follower had").contains(1L);
       histories.forEach(History::check);
       stop(site, site.cluster.node(1));
       histories.forEach(History::check);
@@ -214,7 +216,7 @@ final class LaggingReplicaRepairTest {
       site.simulation.run(host, "report", () -> leader().log().home().damages().add(name, 0));
     }
 
-    void check() {
+    List<Long> read() {
       List<Long> seen = new ArrayList<>();
       site.run(
           client -> {
@@ -222,7 +224,11 @@ final class LaggingReplicaRepairTest {
               records.forEach(each -> seen.add(each.offset()));
             }
           });
-      assertThat(seen)
+      return seen;
+    }
+
+    void check() {
+      assertThat(read())
           .as("%s at %s: %s", name, site.leader(name.topic()).name(), text)
           .isSubsetOf(committed)
           .containsAll(committed.stream().filter(each -> !damaged.contains(each)).toList());

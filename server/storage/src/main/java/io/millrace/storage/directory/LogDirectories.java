@@ -378,7 +378,7 @@ public final class LogDirectories implements Closeable {
       chosen.remove(partition);
       for (LogDirectory other : online) {
         if (other != home
-            && other.has(partition)
+            && other.hasUnassigned(partition)
             && home.hasUnusedLog(partition)
             && !other.hasUnusedLog(partition)) {
           return new Home.Elsewhere(other.directoryId()); // B
@@ -388,9 +388,10 @@ public final class LogDirectories implements Closeable {
     }
     for (LogDirectory directory : online) {
       // A hung disk may have yet to delete an earlier topic of that name.
-      if (directory.jobs().arePending()
-          ? directory.has(partition, topicId)
-          : directory.has(partition)) {
+      if ((home == null
+              ? directory.has(partition)
+              : directory != home && directory.hasUnassigned(partition))
+          && (!directory.jobs().arePending() || directory.has(partition, topicId))) {
         if (home == null
             && !assigned.isZero()
             && !assigned.equals(LOST)

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
+import io.millrace.host.ShortageException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.checkpoint.CheckpointedLog;
@@ -120,6 +121,7 @@ public final class LogDirectory implements Closeable {
     this.stamp = stamp;
     this.shutdown = new CleanShutdown(disk, path);
     DirectoryFailure failure = new DirectoryFailure(path, host.tasks());
+    disks.watched().onFailedForce(failure::happen);
     DurableNames names = new DurableNames(disk, path);
     this.checkpoints =
         new Checkpoints(
@@ -415,7 +417,7 @@ public final class LogDirectory implements Closeable {
 
   /// Starts repairing logs that are in use. Call once.
   public void repairFrom(OtherReplicas others) {
-    repairs.start(others);
+    repairs.start(others, this::tended);
   }
 
   MovedLogs moved() {
@@ -530,6 +532,24 @@ public final class LogDirectory implements Closeable {
     return logs.containsKey(partition) || disk.exists(path.resolve(partition.toString()));
   }
 
+  /// Like [#has], for a log that the metadata assign to another directory. That replica must not
+  /// depend on this disk: an error fails this directory, and a hung disk is not asked.
+  boolean hasUnassigned(TopicPartition partition) throws IOException {
+    if (!responds()) {
+      return logs.containsKey(partition)
+          || checkpoints.state(partition) != null
+          || moved().contains(partition);
+    }
+    try {
+      return has(partition);
+    } catch (ShortageException e) {
+      throw e;
+    } catch (IOException e) {
+      home.failure().happen(e);
+      return false;
+    }
+  }
+
   /// Whether the log of a partition, which is here, is closed and has never held a record.
   boolean hasUnusedLog(TopicPartition partition) throws IOException {
     loader.prepare(); // Its first records may be in the journal.
@@ -613,6 +633,13 @@ public final class LogDirectory implements Closeable {
     PartitionLog log = logs.get(partition);
     if (keepsEnd && log != null) {
       UncommittedEnd.keep(log);
+    }
+    try {
+      if (log != null && !log.damage().lostOffsetsForFollower().isEmpty()) {
+        home.truncated().keepQuarantined(partition, log.path());
+      }
+    } catch (DiskFullException e) {
+      LOG.warn("The damaged files of {} cannot be kept: {}", partition, e.getMessage());
     }
     deleteOnlyLog(partition);
   }

@@ -150,7 +150,10 @@ final class LogLoader {
     LogRecovery.Opened opened;
     if (isThere) {
       if (state == null) {
+        // A creation that has failed halfway has made neither of these durable.
         PartitionMetadata.write(disk, path, found);
+        PartitionMetadata.force(disk, path);
+        home.names().force();
       }
       opened = open(partition, path, config, state, true);
     } else {

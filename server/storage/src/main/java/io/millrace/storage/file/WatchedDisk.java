@@ -2,15 +2,21 @@ package io.millrace.storage.file;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
 import io.millrace.host.ForwardingDisk;
 import io.millrace.host.Lane;
+import io.millrace.host.ShortageException;
 import io.millrace.host.Tasks;
 import java.io.File;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The disk of a log directory, with a count of pending calls. Fsyncs are counted separately: no
 /// log lock is held during one, so a hanging fsync blocks less than a hanging read or write.
@@ -26,6 +32,7 @@ public final class WatchedDisk extends ForwardingDisk {
   private final Lane forceLane;
   private final PendingCalls forces = new PendingCalls();
   private final PendingCalls others = new PendingCalls();
+  private volatile Consumer<IOException> failedForces = _ -> {};
 
   public WatchedDisk(Disk disk, Tasks tasks) {
     super(disk);
@@ -61,6 +68,27 @@ public final class WatchedDisk extends ForwardingDisk {
           job.run();
           return true;
         });
+  }
+
+  /// Reports each failed fsync from now on. A second attempt could succeed without writing
+  /// anything, so that must not be left to the callers.
+  public void onFailedForce(Consumer<IOException> listener) {
+    failedForces = listener;
+  }
+
+  private void runForce(Helpers.Job force) throws IOException {
+    try {
+      run(forces, forceLane, force);
+    } catch (FileSystemException
+        | ClosedChannelException
+        | ShortageException
+        | DiskFullException
+        | InterruptedIOException e) {
+      throw e; // The fsync has not begun.
+    } catch (IOException e) {
+      failedForces.accept(e);
+      throw e;
+    }
   }
 
   public PendingCalls forces() {
@@ -138,7 +166,7 @@ public final class WatchedDisk extends ForwardingDisk {
 
   @Override
   public void forceDirectory(Path directory) throws IOException {
-    run(forces, forceLane, () -> super.forceDirectory(directory));
+    runForce(() -> super.forceDirectory(directory));
   }
 
   private final class WatchedFile implements File {
@@ -173,7 +201,7 @@ public final class WatchedDisk extends ForwardingDisk {
 
     @Override
     public void force() throws IOException {
-      run(forces, forceLane, () -> file.force());
+      runForce(file::force);
     }
 
     @Override

@@ -145,6 +145,7 @@ final class RecoveredSegments {
       findings.beginLoss();
     }
     findings.endLoss(endOffset, base);
+    mustForce = true; // The indexes of the sealed segment may not be durable yet.
     sealLast();
     endOffset = base;
     Segment segment = unread(base);

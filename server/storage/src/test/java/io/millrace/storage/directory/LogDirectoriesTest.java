@@ -6,6 +6,8 @@ import static io.millrace.storage.Fixture.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.host.Disk;
+import io.millrace.host.ForwardingDisk;
 import io.millrace.host.Host;
 import io.millrace.host.jdk.JdkHost;
 import io.millrace.protocol.TopicPartition;
@@ -79,6 +81,43 @@ final class LogDirectoriesTest {
       home.openLog(new TopicPartition("other", 0), Uuid.ZERO, Fixture.CONFIG);
       assertThat(directories.homeOf(PARTITION, Uuid.ZERO, LogDirectories.LOST))
           .isEqualTo(new Home.Elsewhere(home.directoryId()));
+    }
+  }
+
+  @Test
+  void aDiskThatFailsLookUpsKeepsNoReplicaFromAnother() throws IOException {
+    Disk disk =
+        new ForwardingDisk(host.disk()) {
+          @Override
+          public boolean exists(Path path) throws IOException {
+            if (path.equals(second.resolve(PARTITION.toString()))) {
+              throw new IOException("Input/output error");
+            }
+            return super.exists(path);
+          }
+        };
+    try (LogDirectories directories =
+        LogDirectories.open(
+            Fixture.withDisk(host, disk), first, List.of(first, second), Fixture.OPTIONS)) {
+      LogDirectory healthy = directories.opened().getFirst();
+      assertThat(directories.homeOf(PARTITION, Uuid.ZERO, healthy.directoryId()))
+          .isEqualTo(new Home.Here(healthy));
+      assertThat(directories.onlineIds()).containsExactly(healthy.directoryId());
+    }
+  }
+
+  @Test
+  void aFailedForceWhileALogOpensFailsItsDirectory() throws IOException {
+    FaultyDisk disk = new FaultyDisk(host.disk());
+    try (LogDirectories directories =
+        LogDirectories.open(
+            Fixture.withDisk(host, disk), first, List.of(first, second), Fixture.OPTIONS)) {
+      LogDirectory directory = directories.opened().getLast();
+      Files.createDirectory(second.resolve(PARTITION.toString()));
+      disk.failsForce = true;
+      assertThatThrownBy(() -> openLog(directory)).hasMessageContaining("Input/output error");
+      disk.failsForce = false;
+      assertThat(directories.onlineIds()).doesNotContain(directory.directoryId());
     }
   }
 
