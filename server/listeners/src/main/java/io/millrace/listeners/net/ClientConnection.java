@@ -445,6 +445,7 @@ public final class ClientConnection {
   /// Closes the connection. Replies that are not sent yet are dropped.
   public void close() {
     closed.give();
+    frames.abort();
     responses.abandon();
     try {
       socket.close();

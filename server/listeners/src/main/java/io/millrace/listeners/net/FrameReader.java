@@ -7,6 +7,7 @@ import io.millrace.storage.file.BufferPool;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ final class FrameReader {
   private static final int FIRST_ALLOCATION = 2 << 20;
 
   private final Net.Connection connection;
-  private RequestMemory memory;
+  private volatile RequestMemory memory;
   private final @Nullable BufferPool readBuffers;
   private int minFrame = MIN_REQUEST;
   private int maxFrame;
@@ -59,6 +60,12 @@ final class FrameReader {
   private volatile int ownedBytes;
 
   private volatile long acquiredNanos;
+
+  /// The time that the client took to fill the earlier, smaller buffers of this frame.
+  private volatile long earlierNanos;
+
+  private volatile boolean awaitsMemory;
+  private volatile boolean isAborted;
 
   private final Clock clock;
 
@@ -253,18 +260,13 @@ final class FrameReader {
 
   private ByteBuffer large(int size) throws IOException, InterruptedException {
     var _ = fillTo(INPUT_SIZE); // so that a length alone takes no shared memory
-    arrival.end(); // waiting for memory is not the client's fault
     ByteBuffer buffer =
-        memory.acquire(size <= memory.capacity() / 8 ? size : Math.min(size, FIRST_ALLOCATION));
-    lender = memory;
-    receiveInto(buffer);
+        nextBuffer(size <= memory.capacity() / 8 ? size : Math.min(size, FIRST_ALLOCATION));
     buffer.put(input.position(input.position() + Integer.BYTES));
     shrink();
     while (buffer.position() < size) {
       if (!buffer.hasRemaining()) {
-        arrival.end();
-        buffer = memory.grow(buffer, (int) Math.min(size, 2L * buffer.capacity()));
-        receiveInto(buffer);
+        buffer = nextBuffer((int) Math.min(size, 2L * buffer.capacity()));
       }
       buffer.limit(Math.min(size, buffer.capacity()));
       int count = connection.read(buffer);
@@ -277,20 +279,47 @@ final class FrameReader {
     return buffer.flip();
   }
 
-  private void receiveInto(ByteBuffer buffer) {
+  /// Waits for the first buffer of a large frame, or for a larger one.
+  private ByteBuffer nextBuffer(int bytes) throws IOException, InterruptedException {
+    arrival.end(); // waiting for memory is not the client's fault
+    earlierNanos = owned == null ? 0 : earlierNanos + clock.nanos() - acquiredNanos;
+    awaitsMemory = true;
+    ByteBuffer buffer =
+        owned == null
+            ? memory.acquire(bytes, () -> isAborted)
+            : memory.grow(owned, bytes, () -> isAborted);
+    awaitsMemory = false;
+    if (buffer == null) {
+      throw new ClosedChannelException();
+    }
+    lender = memory;
     owned = buffer;
     ownedBytes = buffer.capacity();
     acquiredNanos = clock.nanos();
     arrival.begin();
+    return buffer;
+  }
+
+  /// Ends a wait for memory, because the connection is closed. Any task may call this.
+  void abort() {
+    isAborted = true;
+    if (awaitsMemory) {
+      memory.wake();
+    }
   }
 
   /// The buffer of a frame that is still arriving.
-  record Filling(int bytes, long sinceNanos) {}
+  ///
+  /// @param ageNanos how long the client has been sending it, without the waits for memory
+  record Filling(int bytes, long ageNanos) {}
 
-  /// Empty unless a frame is arriving in a buffer of `some`.
+  /// Empty unless an incomplete frame has a buffer of `some`.
   Optional<Filling> filling(RequestMemory some) {
-    return holds(some) && arrival.isInProgress()
-        ? Optional.of(new Filling(ownedBytes, acquiredNanos))
+    boolean isArriving = arrival.isInProgress();
+    return holds(some) && (isArriving || awaitsMemory)
+        ? Optional.of(
+            new Filling(
+                ownedBytes, earlierNanos + (isArriving ? clock.nanos() - acquiredNanos : 0)))
         : Optional.empty();
   }
 

@@ -5,9 +5,12 @@ import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The off-heap memory for requests in flight. Buffers are reused.
@@ -45,6 +48,13 @@ public final class RequestMemory {
 
   @GuardedBy("lock")
   private int waiting;
+
+  /// The sizes of the requests that wait for their first buffer, in the order of their arrival.
+  @GuardedBy("lock")
+  private final TreeMap<Long, Integer> queue = new TreeMap<>();
+
+  @GuardedBy("lock")
+  private long nextTicket;
 
   @GuardedBy("lock")
   private final ArrayDeque<ByteBuffer>[] kept;
@@ -88,19 +98,50 @@ public final class RequestMemory {
 
   /// Waits for memory and returns a cleared buffer of at least `size` bytes.
   public ByteBuffer acquire(int size) throws InterruptedException {
+    return Objects.requireNonNull(acquire(size, () -> false));
+  }
+
+  /// Returns null if the request is aborted, which a waiting one notices at the next [#wake].
+  @Nullable ByteBuffer acquire(int size, BooleanSupplier isAborted) throws InterruptedException {
     int bytes = capacityFor(size);
     lock.lock();
+    long ticket = nextTicket++;
     try {
-      while (true) {
-        while (heldBytes > 0 && heldBytes + bytes > capacity) {
-          awaitRelease(0);
-        }
-        ByteBuffer buffer = take(bytes, 0);
+      while (!isAborted.getAsBoolean()) {
+        boolean fits = heldBytes == 0 || heldBytes + bytes + reservedBefore(ticket) <= capacity;
+        ByteBuffer buffer = fits ? take(bytes, 0) : null;
         if (buffer != null) {
           return buffer;
         }
+        queue.put(ticket, bytes);
         awaitRelease(0);
       }
+      return null;
+    } finally {
+      if (queue.remove(ticket) != null && queue.lowerKey(ticket) == null) {
+        wake();
+      }
+      lock.unlock();
+    }
+  }
+
+  /// The request that has waited longest has room reserved, or smaller ones would take each
+  /// released buffer.
+  @GuardedBy("lock")
+  private long reservedBefore(long ticket) {
+    Map.Entry<Long, Integer> oldest = queue.firstEntry();
+    return oldest == null || oldest.getKey() == ticket
+        ? 0
+        : Math.min(oldest.getValue(), capacity / 8);
+  }
+
+  /// Makes the waiting requests check their conditions again.
+  void wake() {
+    lock.lock();
+    try {
+      stuckBytes = 0;
+      releaseCount++;
+      released.signalAll();
     } finally {
       lock.unlock();
     }
@@ -108,18 +149,25 @@ public final class RequestMemory {
 
   /// Exchanges a full buffer for one of at least `size` bytes that begins with the same bytes;
   /// waits if memory is used up and another request is growing already.
-  @SuppressWarnings("ReferenceEquality") // buffers are compared by identity, not by content
   public ByteBuffer grow(ByteBuffer full, int size) throws InterruptedException {
+    return Objects.requireNonNull(grow(full, size, () -> false));
+  }
+
+  /// Returns null if the request is aborted. The caller then still owns `full`.
+  @SuppressWarnings("ReferenceEquality") // buffers are compared by identity, not by content
+  @Nullable ByteBuffer grow(ByteBuffer full, int size, BooleanSupplier isAborted)
+      throws InterruptedException {
     int bytes = capacityFor(size);
     ByteBuffer larger = null;
     lock.lock();
     try {
       while (larger == null) {
-        while (heldBytes + bytes > capacity && overdraft != null && overdraft != full) {
-          awaitRelease(full.capacity());
+        if (isAborted.getAsBoolean()) {
+          return null;
         }
         boolean isOver = heldBytes + bytes > capacity;
-        larger = take(bytes, full.capacity());
+        boolean mustWait = isOver && overdraft != null && overdraft != full;
+        larger = mustWait ? null : take(bytes, full.capacity());
         if (larger == null) {
           awaitRelease(full.capacity());
         } else if (isOver) {
@@ -151,9 +199,7 @@ public final class RequestMemory {
         free(buffer);
       }
       heldBytes -= bytes;
-      stuckBytes = 0;
-      releaseCount++;
-      released.signalAll();
+      wake();
     } finally {
       lock.unlock();
     }

@@ -53,11 +53,10 @@ record StalledClients(
 
   private List<ClientConnection> findSlowBeyondShare() {
     record Sender(ClientConnection connection, int bytes, long ageNanos) {}
-    long now = clock.nanos();
     List<Sender> slow = new ArrayList<>();
     for (ClientConnection each : connections.get()) {
       each.filling(memory)
-          .map(filling -> new Sender(each, filling.bytes(), now - filling.sinceNanos()))
+          .map(filling -> new Sender(each, filling.bytes(), filling.ageNanos()))
           .filter(sender -> sender.ageNanos > SLOW.toNanos())
           .ifPresent(slow::add);
     }

@@ -3,9 +3,13 @@ package io.millrace.listeners.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +50,59 @@ final class RequestMemoryTest {
     waiter.join();
     assertThat(got.get()).isNotNull();
     assertThat(memory.heldBytes()).isEqualTo(16 * KIB);
+  }
+
+  @Test
+  void smallerRequestsDoNotStarveALargerOne() {
+    RequestMemory memory = new RequestMemory(512 * KIB);
+    try (Simulation simulation = new Simulation(1)) {
+      SimulatedHost host = simulation.host("server");
+      for (int i = 0; i < 50; i++) {
+        Duration handling = Duration.ofMillis(100 + i);
+        host.tasks()
+            .start(
+                "small",
+                () -> {
+                  while (true) {
+                    ByteBuffer buffer = memory.acquire(16 * KIB);
+                    host.clock().sleep(handling);
+                    memory.release(buffer);
+                  }
+                });
+      }
+      simulation.runFor(Duration.ofSeconds(1));
+      AtomicReference<ByteBuffer> got = new AtomicReference<>();
+      host.tasks().start("large", () -> got.set(memory.acquire(64 * KIB)));
+      simulation.runFor(Duration.ofSeconds(1));
+      assertThat(got.get()).isNotNull();
+    }
+  }
+
+  @Test
+  void anAbortedRequestStopsWaiting() {
+    RequestMemory memory = new RequestMemory(64 * KIB);
+    try (Simulation simulation = new Simulation(1)) {
+      SimulatedHost host = simulation.host("server");
+      AtomicBoolean isAborted = new AtomicBoolean();
+      host.tasks()
+          .start(
+              "close",
+              () -> {
+                host.clock().sleep(Duration.ofSeconds(1));
+                isAborted.set(true);
+                memory.wake();
+              });
+      simulation.run(
+          host,
+          "request",
+          () -> {
+            ByteBuffer own = memory.acquire(32 * KIB);
+            var _ = memory.grow(memory.acquire(32 * KIB), 64 * KIB);
+            assertThat(memory.grow(own, 64 * KIB, isAborted::get)).isNull();
+            memory.release(own);
+          });
+      assertThat(memory.heldBytes()).isEqualTo(64 * KIB);
+    }
   }
 
   @Test
