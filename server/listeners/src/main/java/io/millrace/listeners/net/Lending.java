@@ -69,6 +69,7 @@ final class Lending {
     } finally {
       loan = null;
       restart(next.requestCount() >= WORTHWHILE_REQUESTS);
+      neededStreak = next.isTooSlow() ? MAX_STREAK : neededStreak;
     }
   }
 

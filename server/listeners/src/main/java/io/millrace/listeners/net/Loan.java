@@ -6,16 +6,24 @@ import io.millrace.listeners.request.Reply;
 import io.millrace.protocol.message.ApiKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// The time for which a [SharedReader] serves a connection, while the connection's own task waits.
 /// It ends at anything but a plain produce request: another API, a large request, a quota, a client
-/// that does not read, a reply that is late, or an error.
+/// that does not read, a reply that is late, an error, or requests that take long, as those with
+/// much to decompress do.
 final class Loan extends SharedReader.Member {
   private static final int CLIENT_ID_POSITION = 8;
   private static final short FIRST_FLEXIBLE_VERSION = 9;
+
+  /// All connections of a reader wait for each turn. A single slow one may only have been
+  /// preempted.
+  private static final Duration SLOW_TURN = Duration.ofMillis(2);
+
+  private static final int MAX_SLOW_TURNS = 4;
 
   /// The connection's handling of requests.
   interface Requests {
@@ -42,6 +50,7 @@ final class Loan extends SharedReader.Member {
   private boolean isBlocking;
   private boolean goesOn = true;
   private long requestCount;
+  private int slowTurns;
   private long heldBytes;
   private volatile boolean hasReplies;
   private @Nullable Throwable failure;
@@ -94,6 +103,11 @@ final class Loan extends SharedReader.Member {
 
   long requestCount() {
     return requestCount;
+  }
+
+  /// Whether the last turns with requests were all slow.
+  boolean isTooSlow() {
+    return slowTurns >= MAX_SLOW_TURNS;
   }
 
   /// Has the shared reader look at the connection. Any task may call this.
@@ -161,6 +175,8 @@ final class Loan extends SharedReader.Member {
   }
 
   private boolean read() throws IOException, InterruptedException {
+    long began = reader.nanos();
+    long requestsBefore = requestCount;
     int count;
     do {
       count = frames.readAvailable();
@@ -179,7 +195,10 @@ final class Loan extends SharedReader.Member {
         }
       }
     } while (count > 0 && frames.hasBufferedInput());
-    return count >= 0 && frames.tryPause();
+    if (requestCount > requestsBefore) {
+      slowTurns = reader.nanos() - began > SLOW_TURN.toNanos() ? slowTurns + 1 : 0;
+    }
+    return count >= 0 && !isTooSlow() && frames.tryPause();
   }
 
   /// Sends the responses that are ready with one write. Returns false if the others need a task.

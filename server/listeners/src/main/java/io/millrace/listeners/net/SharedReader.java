@@ -94,6 +94,10 @@ final class SharedReader {
     host.tasks().startDedicated(name, this::lead);
   }
 
+  long nanos() {
+    return host.clock().nanos();
+  }
+
   /// The number of its connections.
   int load() {
     return load.get();

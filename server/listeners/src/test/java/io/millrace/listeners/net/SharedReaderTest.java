@@ -73,6 +73,7 @@ final class SharedReaderTest {
     ANSWERS_AT_LENGTH,
     LOSES_ITS_LEADERSHIP,
     BLOCKS,
+    TAKES_TEN_MILLISECONDS,
     THROWS,
     PAUSES,
     CLOSES
@@ -157,6 +158,23 @@ final class SharedReaderTest {
         () -> blocked.forEach(each -> each.outgoing.put(ByteBuffer.wrap(produce(Then.BLOCKS)))));
     simulation.runFor(Duration.ofMillis(300));
     assertThat(log.logEndOffset() - before).isEqualTo(blocked.size());
+  }
+
+  @Test
+  void connectionsWithSlowRequestsStopTakingTurns() {
+    List<Client> slow = Stream.generate(Client::new).limit(60).toList();
+    for (int round = 0; round < 5; round++) {
+      slow.forEach(each -> each.send(produce(Then.TAKES_TEN_MILLISECONDS)));
+    }
+    long before = log.logEndOffset();
+    simulation.run(
+        clients,
+        "send",
+        () ->
+            slow.forEach(
+                each -> each.outgoing.put(ByteBuffer.wrap(produce(Then.TAKES_TEN_MILLISECONDS)))));
+    simulation.runFor(Duration.ofMillis(50));
+    assertThat(log.logEndOffset() - before).isEqualTo(slow.size());
   }
 
   @Test
@@ -355,6 +373,10 @@ final class SharedReaderTest {
                                 .name("x".repeat(30_000))
                                 .build()))
                     .build());
+        case TAKES_TEN_MILLISECONDS -> {
+          host.clock().sleep(Duration.ofMillis(10));
+          yield new Reply.Now(ProduceResponse.builder().build());
+        }
         case BLOCKS -> {
           host.clock().sleep(Duration.ofMinutes(1));
           yield new Reply.Now(ProduceResponse.builder().build());
