@@ -4,15 +4,23 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What the requests of a server share: memory for bodies, the request rate, and the places for
 /// long-lived responses.
 final class Allowances {
   /// How long a body waits for memory.
   private static final Duration MEMORY_WAIT = Duration.ofSeconds(5);
+
+  private static final Duration STALL_CHECK = Duration.ofMillis(200);
+  private static final Logger LOG = LoggerFactory.getLogger(Allowances.class);
 
   private final Clock clock;
   private final HttpLimits limits;
@@ -30,6 +38,10 @@ final class Allowances {
 
   @GuardedBy("lock")
   private long releases;
+
+  /// The connections whose bodies are not small.
+  @GuardedBy("lock")
+  private final Set<PeerSocket> holders = new LinkedHashSet<>();
 
   Allowances(Clock clock, HttpLimits limits) {
     this.clock = clock;
@@ -70,14 +82,31 @@ final class Allowances {
     streams.release();
   }
 
-  /// Takes more memory for a body. One that is alone gets it whatever the limit.
+  /// Small bodies never wait. Those of all connections together add half to the limit at most.
+  boolean isSmall(long bytes) {
+    return bytes <= limits.memoryBytes() / 2 / limits.maxConnections();
+  }
+
+  /// Sets whether a connection is closed if it stalls while another waits for memory.
+  void setHolder(PeerSocket socket, boolean isHolder) {
+    lock.lock();
+    try {
+      var _ = isHolder ? holders.add(socket) : holders.remove(socket);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Takes more memory for a body. One that is small or alone gets it whatever the limit.
   ///
   /// @param held what the body has taken so far
   void take(long bytes, long held) throws InterruptedException {
     lock.lock();
     try {
       Deadline deadline = clock.deadlineIn(MEMORY_WAIT);
-      while (usedBytes > held && usedBytes + bytes > limits.memoryBytes()) {
+      while (!isSmall(held + bytes)
+          && usedBytes > held
+          && usedBytes + bytes > limits.memoryBytes()) {
         // If all bodies wait, one has to give up.
         if (waitingBytes + held == usedBytes || !awaitRelease(held, deadline)) {
           throw HttpError.temporary(
@@ -98,10 +127,23 @@ final class Allowances {
     long before = releases;
     waitingBytes += held;
     try {
-      return clock.await(lock, freed, deadline);
+      // After a pause of this process all clients look stalled, until their tasks have run.
+      List<PeerSocket> suspects = holders.stream().filter(PeerSocket::isStalled).toList();
+      clock.await(lock, freed, deadline.earlier(clock.deadlineIn(STALL_CHECK)));
+      suspects.stream()
+          .filter(each -> holders.contains(each) && each.isStalled())
+          .forEach(Allowances::evict);
+      return !clock.isPast(deadline);
     } finally {
       waitingBytes -= releases == before ? held : 0;
     }
+  }
+
+  private static void evict(PeerSocket socket) {
+    LOG.info(
+        "Closed the HTTP connection from {}: it has stalled with memory that other requests wait for",
+        socket.remote());
+    socket.close();
   }
 
   void release(long bytes) {

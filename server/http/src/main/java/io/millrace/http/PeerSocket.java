@@ -20,6 +20,11 @@ import org.slf4j.LoggerFactory;
 final class PeerSocket extends Socket {
   private static final Logger LOG = LoggerFactory.getLogger(PeerSocket.class);
 
+  /// A client has stalled if it takes longer than [#STALL] for this much.
+  private static final int PROGRESS_BYTES = 16 << 10;
+
+  private static final Duration STALL = Duration.ofSeconds(1);
+
   private final Net.Connection connection;
   private final Clock clock;
   private final LargeHeads heads;
@@ -33,6 +38,14 @@ final class PeerSocket extends Socket {
   private volatile boolean isWaiting = true;
 
   private volatile boolean isClosed;
+
+  /// When the last read or write began.
+  private volatile long callNanos;
+
+  /// The duration and the bytes of the earlier reads since the last progress.
+  private volatile long stalledNanos;
+
+  private int stalledBytes;
 
   /// The bytes of the head that is being read; negative between heads. Used by the connection's
   /// task only.
@@ -59,6 +72,20 @@ final class PeerSocket extends Socket {
   void restartPatience(Duration time) {
     patienceNanos = time.toNanos();
     sinceNanos = clock.nanos();
+    callNanos = sinceNanos;
+    stalledNanos = 0;
+  }
+
+  boolean isStalled() {
+    return isWaiting && !isClosed && stalledNanos + clock.nanos() - callNanos > STALL.toNanos();
+  }
+
+  private void noteRead(int count) {
+    isWaiting = false;
+    boolean isProgress = stalledBytes + count >= PROGRESS_BYTES;
+    stalledBytes = isProgress ? 0 : stalledBytes + count;
+    long waited = stalledNanos + clock.nanos() - callNanos;
+    stalledNanos = isProgress ? 0 : waited;
   }
 
   /// Counts the following bytes against the limits for heads.
@@ -90,10 +117,12 @@ final class PeerSocket extends Socket {
             && !heads.tryGrow(PeerSocket.this, headBytes)) {
           throw new IOException("other requests hold the memory for large heads");
         }
+        callNanos = clock.nanos();
         isWaiting = true;
         try {
           int count = length == 0 ? 0 : connection.read(ByteBuffer.wrap(bytes, from, length));
           headBytes += headBytes < 0 ? 0 : Math.max(0, count);
+          noteRead(count);
           return count;
         } finally {
           isWaiting = false;

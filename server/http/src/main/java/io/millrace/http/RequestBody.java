@@ -83,6 +83,9 @@ final class RequestBody extends BlockInput implements HttpRequest.Body {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the server stops");
     }
+    if (allowances.isSmall(heldBytes) && !allowances.isSmall(heldBytes + count)) {
+      allowances.setHolder(socket, true);
+    }
     heldBytes += count;
     return count;
   }
@@ -112,6 +115,7 @@ final class RequestBody extends BlockInput implements HttpRequest.Body {
 
   void release() {
     if (heldBytes > 0) {
+      allowances.setHolder(socket, false);
       allowances.release(heldBytes);
       heldBytes = 0;
     }

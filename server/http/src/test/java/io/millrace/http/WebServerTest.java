@@ -45,6 +45,10 @@ final class WebServerTest {
   }
 
   private HttpReply answer(HttpRequest request) throws IOException, InterruptedException {
+    if (request.target().path().equals("/upload")) {
+      request.body().stream().readNBytes(1500);
+      entered.release();
+    }
     String body = request.text();
     return switch (request.target().path()) {
       case "/busy" -> {
@@ -121,6 +125,17 @@ final class WebServerTest {
     entered.acquire();
 
     assertThat(exchange(last("/"))).startsWith("HTTP/1.1 503").contains("http.max.connections");
+  }
+
+  @Test
+  void aStalledUploadLosesItsMemoryToOthers() throws Exception {
+    start(new HttpLimits(10, 2000, 1000, 1000));
+    Socket stalled = send(request("/upload", "Content-Length: 2000\r\n") + "a".repeat(1500));
+    entered.acquire();
+
+    assertThat(exchange(request("/", "Content-Length: 500\r\n") + "b".repeat(500)))
+        .startsWith("HTTP/1.1 200");
+    assertThat(stalled.getInputStream().readAllBytes()).isEmpty();
   }
 
   @Test
