@@ -35,6 +35,8 @@ public final class FetchSessions {
   /// The heap of a partition while a fetch reads it and builds its response.
   private static final int READ_PARTITION_BYTES = 1000;
 
+  private static final int DECODED_PARTITION_BYTES = 70;
+
   /// Fetches of fewer partitions take no more heap than their connections may.
   private static final int WIDE_PARTITIONS = 64;
 
@@ -63,6 +65,7 @@ public final class FetchSessions {
   private final Semaphore reading;
 
   private final int maxReading;
+  private final AtomicLong queuedPartitions = new AtomicLong();
 
   /// `partitions` finds a partition that is led or followed here. `whyMissing` gives the error for
   /// a partition that is not.
@@ -95,6 +98,12 @@ public final class FetchSessions {
     return newSession(FetchSession.NO_SESSION, byTopicId, reader.withStream(false));
   }
 
+  /// Whether there is heap for a decoded fetch of so many partitions to wait in [#awaitRoom].
+  public boolean mayQueue(int partitionCount) {
+    return partitionCount < WIDE_PARTITIONS
+        || queuedPartitions.get() * DECODED_PARTITION_BYTES < maxBytes;
+  }
+
   /// Waits until there is heap for a consumer's fetch that names so many partitions. The result
   /// gives it back.
   public Runnable awaitRoom(int partitionCount) throws InterruptedException {
@@ -102,7 +111,12 @@ public final class FetchSessions {
       return () -> {};
     }
     int permits = Math.min(partitionCount, maxReading);
-    reading.acquire(permits);
+    queuedPartitions.addAndGet(partitionCount);
+    try {
+      reading.acquire(permits);
+    } finally {
+      queuedPartitions.addAndGet(-partitionCount);
+    }
     return () -> reading.release(permits);
   }
 

@@ -258,8 +258,15 @@ final class FetchSessionsTest {
           small.awaitRoom(10).run();
           logs.host.clock().sleep(Duration.ofSeconds(1));
           assertThat(second.isDone()).isFalse();
+          assertThat(small.mayQueue(20_000)).isTrue();
+          var third = logs.host.tasks().start("third", () -> small.awaitRoom(20_000).run());
+          logs.host.clock().sleep(Duration.ofSeconds(1));
+          assertThat(small.mayQueue(100)).isFalse();
+          assertThat(small.mayQueue(10)).isTrue();
           release.run();
           second.join();
+          third.join();
+          assertThat(small.mayQueue(100)).isTrue();
         });
   }
 }

@@ -90,8 +90,19 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
   @Override
   public Reply handle(FetchRequest request, RequestContext context) throws InterruptedException {
     // Followers are few, and must not wait for consumers.
-    Runnable release =
-        sessions.awaitRoom(Followers.idOf(request) >= 0 ? 0 : partitionCount(request));
+    int partitions = Followers.idOf(request) >= 0 ? 0 : partitionCount(request);
+    if (!sessions.mayQueue(partitions)) {
+      // An empty response would confirm the changes of a session, so its client has to begin again.
+      return request.sessionEpoch() > INITIAL_EPOCH
+          ? new Reply.Now(
+              FetchResponse.builder()
+                  .errorCode(ErrorCode.FETCH_SESSION_ID_NOT_FOUND.code())
+                  .build())
+          : new Reply.Later(
+              new PausedFetch(
+                  clock, Duration.ofMillis(Math.clamp(request.maxWaitMs(), 0, MAX_PAUSE_MS))));
+    }
+    Runnable release = sessions.awaitRoom(partitions);
     try {
       return handleAdmitted(request, context);
     } finally {
