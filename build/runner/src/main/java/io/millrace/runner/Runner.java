@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 /// Runs a part of `build/test` on compiled modules. Maven could run the tests too, but only in the
 /// order of the dependencies, in which the longest ones come last.
 public final class Runner {
-  /// The exit code if the time limit came before the end of any test.
+  /// The exit code if all tests were skipped, or the time limit came before the end of any.
   private static final int NOTHING_RUN = 3;
 
   private Runner() {}
@@ -52,6 +52,12 @@ public final class Runner {
           && outcomes.stream().allMatch(each -> Report.tests(each) == 0)) {
         out.println(
             "build/test: no test has ended within the time. Allow more, or look for a test that hangs");
+        return NOTHING_RUN;
+      }
+      if (hasPassed
+          && needsTests(options)
+          && outcomes.stream().allMatch(each -> each.events(TestEvent.Kind.PASSED).isEmpty())) {
+        out.println("build/test: all selected tests were skipped, for the reasons above");
         return NOTHING_RUN;
       }
       report.printTotals(outcomes, jobs.size(), hasPassed, Duration.between(began, Instant.now()));

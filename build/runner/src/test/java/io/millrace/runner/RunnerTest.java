@@ -106,6 +106,14 @@ final class RunnerTest {
   }
 
   @Test
+  void aPartWhoseTestsAreAllSkippedHasNotPassed() throws Exception {
+    compile("OneTest", "@Test void skips() { Assumptions.abort('needs root'); }");
+    Result result = run("default");
+    assertThat(result.exitCode).isEqualTo(3);
+    assertThat(result.output).contains("needs root").doesNotContain("passed");
+  }
+
+  @Test
   void tagsSelectTheTests() throws Exception {
     compile(
         "OneTest",
