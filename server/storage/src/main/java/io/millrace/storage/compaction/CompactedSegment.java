@@ -40,6 +40,12 @@ public final class CompactedSegment {
   private int unchangedBytes;
 
   private long unforcedBytes;
+  private WriteCheck check = _ -> {};
+
+  /// Throws to abort the rewrite.
+  interface WriteCheck {
+    void run(int bytes) throws IOException;
+  }
 
   public CompactedSegment(
       Disk disk, Path directory, List<Segment> sources, int indexIntervalBytes) {
@@ -49,6 +55,10 @@ public final class CompactedSegment {
     this.indexIntervalBytes = indexIntervalBytes;
     long sourceBytes = sources.stream().mapToLong(Segment::sizeInBytes).sum();
     this.buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, sourceBytes));
+  }
+
+  void beforeWrites(WriteCheck newCheck) {
+    check = newCheck;
   }
 
   /// Adds an unchanged batch.
@@ -132,6 +142,7 @@ public final class CompactedSegment {
   }
 
   private void writeTo(Segment segment, ByteBuffer bytes) throws IOException {
+    check.run(bytes.remaining());
     unforcedBytes += bytes.remaining();
     Disk.File file = segment.file().acquire();
     try {

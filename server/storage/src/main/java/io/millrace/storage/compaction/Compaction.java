@@ -1,7 +1,6 @@
 package io.millrace.storage.compaction;
 
 import io.millrace.host.Clock;
-import io.millrace.host.DiskFullException;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.BatchFilter;
 import io.millrace.protocol.record.DecompressionLimit;
@@ -104,7 +103,7 @@ final class Compaction {
       throws IOException, InterruptedException {
     long before = segments.stream().mapToLong(Segment::sizeInBytes).sum();
     long after = 0;
-    checkSpace(groups(end).getFirst()); // before reading it all
+    new CompactionSpace(log, 0).require(0); // before reading it all
     long first = segments.getFirst().baseOffset();
     List<AbortedTransaction> aborted = log.localAbortedTransactions(first, end);
     log.forEachProducer(this::remember);
@@ -183,6 +182,7 @@ final class Compaction {
     long size = 0;
     long oldestMs = SegmentAges.NEVER;
     long newestMs = 0;
+    long maxBytes = Math.min(config.segments().bytes(), CompactionSpace.freeBytes(log) / 2);
     for (Segment segment : segments) {
       if (segment.baseOffset() >= end) {
         break;
@@ -194,8 +194,7 @@ final class Compaction {
       boolean isTooWide =
           oldestMs != SegmentAges.NEVER && newestMs - oldestMs > DirtyPart.spanMs(config);
       long last = segment.nextOffset(segment.end()) - 1;
-      if (!group.isEmpty()
-          && (size > config.segments().bytes() || isTooWide || !group.getFirst().canHold(last))) {
+      if (!group.isEmpty() && (size > maxBytes || isTooWide || !group.getFirst().canHold(last))) {
         groups.add(group);
         group = new ArrayList<>();
         size = segment.sizeInBytes();
@@ -221,7 +220,6 @@ final class Compaction {
   private OptionalLong write(
       List<Segment> group, LatestOffsets latest, long mapped, PassingTransactions transactions)
       throws IOException, InterruptedException {
-    checkSpace(group);
     ReentrantLock rewriting = log.reshaping().rewriting();
     if (!rewriting.tryLock()) {
       throw new IOException(REPAIRING);
@@ -239,6 +237,13 @@ final class Compaction {
     CompactedSegment target =
         new CompactedSegment(
             log.home().host().disk(), log.path(), group, config.segments().indexIntervalBytes());
+    CompactionSpace space =
+        new CompactionSpace(log, group.stream().mapToLong(Segment::sizeInBytes).sum());
+    target.beforeWrites(
+        bytes -> {
+          yieldToWaiters();
+          space.require(bytes);
+        });
     SegmentSwap swap = new SegmentSwap(log);
     boolean isDone = false;
     try {
@@ -248,9 +253,7 @@ final class Compaction {
           while (batches.next()) {
             BatchCursor batch = batches.batch();
             pace.passed(batch.sizeInBytes());
-            if (log.reshaping().rewriting().hasQueuedThreads()) {
-              throw new IOException(REPAIRING); // or the log is being closed
-            }
+            yieldToWaiters();
             boolean isNeeded = isNeeded(batch) || (isLast && batches.isAtLast());
             ByteBuffer kept =
                 batch.isControl()
@@ -279,11 +282,10 @@ final class Compaction {
     }
   }
 
-  /// The old segments are deleted only after a delay.
-  private void checkSpace(List<Segment> group) throws IOException {
-    long most = group.stream().mapToLong(Segment::sizeInBytes).sum();
-    if (log.home().host().disk().space(log.path()).usableBytes() < most) {
-      throw new DiskFullException("no space to compact " + log.path());
+  /// A repair waits for the lock, or the task that closes the log.
+  private void yieldToWaiters() throws IOException {
+    if (log.reshaping().rewriting().hasQueuedThreads()) {
+      throw new IOException(REPAIRING);
     }
   }
 

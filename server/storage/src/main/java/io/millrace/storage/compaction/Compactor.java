@@ -2,7 +2,6 @@ package io.millrace.storage.compaction;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
-import io.millrace.host.DiskFullException;
 import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.record.InvalidBatchException;
@@ -33,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /// Logs that have exceeded an age limit come before all others.
 public final class Compactor {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
+  private static final Duration MAX_SLEEP = Duration.ofMillis(100);
 
   /// The number of bytes read between two checks whether to pause or stop.
   private static final int BYTES_PER_CHECK = 64 << 10;
@@ -198,7 +198,7 @@ public final class Compactor {
     if (part == null || !log.config().retention().isCompacting()) {
       return true;
     }
-    Compaction.Pace pace = pace(current.bytesPerSecond());
+    Compaction.Pace pace = pace(log, current.bytesPerSecond());
     try {
       Optional<DirtyPart> due = part.isDue(nowMs) ? Optional.of(part) : part.expired(nowMs);
       if (due.isPresent()) {
@@ -225,11 +225,7 @@ public final class Compactor {
       if (!log.isOffline()) {
         // The other logs need not wait for this one. They may be smaller, and free space.
         backoffUntil.put(log, clock.deadlineIn(REST));
-        if (e instanceof DiskFullException) {
-          LOG.debug("no space to compact {}", log, e);
-        } else {
-          LOG.warn("compaction of {} is postponed: {}", log, e.toString());
-        }
+        LOG.warn("compaction of {} is postponed: {}", log, e.toString());
       }
       return true;
     }
@@ -266,7 +262,7 @@ public final class Compactor {
 
   /// Enforces the configured rate, and works only a third of the time, a few milliseconds at once:
   /// producers need the CPU too.
-  private Compaction.Pace pace(double bytesPerSecond) {
+  private Compaction.Pace pace(PartitionLog log, double bytesPerSecond) {
     long begin = clock.nanos();
     long[] total = {0};
     long[] looked = {0};
@@ -281,15 +277,29 @@ public final class Compactor {
       long worked = now - resumed[0];
       Deadline due = Deadline.after(begin, nanosFor(total[0], bytesPerSecond));
       if (worked >= WORK_NANOS) {
-        due = later(due, Deadline.after(now, Duration.ofNanos(REST_FACTOR * worked)));
+        due =
+            later(
+                due,
+                Deadline.after(
+                    now, Duration.ofNanos(Math.min(REST_FACTOR * worked, MAX_SLEEP.toNanos()))));
       }
-      if (clock.isPast(due) ? stop.isGiven() : stop.await(due)) {
-        throw new StoppedException();
-      }
+      sleepUntil(due, log);
       if (worked >= WORK_NANOS) {
         resumed[0] = clock.nanos();
       }
     };
+  }
+
+  /// Ends early if another task waits for this rewrite, because it may be applying metadata.
+  private void sleepUntil(Deadline due, PartitionLog log)
+      throws StoppedException, InterruptedException {
+    while (!stop.isGiven()) {
+      if (clock.isPast(due) || log.reshaping().rewriting().hasQueuedThreads()) {
+        return;
+      }
+      var _ = stop.await(due.earlier(clock.deadlineIn(MAX_SLEEP)));
+    }
+    throw new StoppedException();
   }
 
   private static Deadline later(Deadline one, Deadline other) {

@@ -90,6 +90,11 @@ public final class DiskReserve {
     return space;
   }
 
+  /// The size of the reserve, as of the last check.
+  public long sizeInBytes() {
+    return bytes(configured, space.totalBytes());
+  }
+
   /// The size of the reserve on a disk of this size.
   static long bytes(Optional<Long> configured, long diskBytes) {
     return configured.isPresent()

@@ -486,7 +486,7 @@ public class CompactionTest {
     }
   }
 
-  /// The first log is too large for the free space.
+  /// The live records of the first log do not fit. The second is as large, but mostly superseded.
   @Test
   void aLogThatCannotBeCompactedHoldsUpNoOther() throws Exception {
     Host host = Fixture.host();
@@ -498,18 +498,20 @@ public class CompactionTest {
       PartitionLog small = opened.openLog(new TopicPartition("b", 0), new Uuid(2, 2), config);
       for (int i = 0; i < 500; i++) {
         byte[] value = new byte[i < 10 ? 1_000_000 : 1];
-        Fixture.append(large, new RecordBatchBuilder().append(i, bytes("key"), value).build());
         Fixture.append(
-            small, new RecordBatchBuilder().append(i, bytes("key"), new byte[1_000]).build());
+            large,
+            new RecordBatchBuilder().append(i, bytes("key" + Math.min(i, 10)), value).build());
+        Fixture.append(small, new RecordBatchBuilder().append(i, bytes("key"), value).build());
       }
       long before = small.sizeInBytes();
-      disk.mostUsableBytes = 9 << 20;
+      long largeBefore = large.sizeInBytes();
+      disk.mostUsableBytes = 8_500 << 10;
       opened.compactWith(
           new CompactionOptions(true, Duration.ofMillis(1), KEY_BYTES, Double.MAX_VALUE));
       while (small.sizeInBytes() > before / 100) {
         Thread.sleep(1);
       }
-      assertThat(large.sizeInBytes()).isGreaterThan(10_000_000);
+      assertThat(large.sizeInBytes()).isEqualTo(largeBefore);
     }
   }
 

@@ -96,6 +96,35 @@ final class RepairBesideCompactionTest {
   }
 
   @Test
+  void aThrottledCompactionHoldsUpNoDeletion() {
+    simulation.run(
+        host,
+        "process",
+        () -> {
+          try (LogDirectory directory = LogDirectory.open(host, DATA, Fixture.OPTIONS)) {
+            PartitionLog log = Fixture.openLog(directory, CONFIG);
+            for (int i = 0; i < 5; i++) {
+              Fixture.append(
+                  log,
+                  new RecordBatchBuilder()
+                      .append(host.clock().wallMs(), new byte[1], new byte[300_000])
+                      .build());
+            }
+            log.flush();
+            directory.compactWith(
+                new CompactionOptions(true, Duration.ofMillis(10), 1 << 20, 50_000));
+            while (!log.reshaping().rewriting().isLocked()) {
+              host.clock().sleep(Duration.ofMillis(100));
+            }
+            long began = host.clock().nanos();
+            directory.deleteLog(Fixture.PARTITION);
+            assertThat(Duration.ofNanos(host.clock().nanos() - began))
+                .isLessThan(Duration.ofSeconds(1));
+          }
+        });
+  }
+
+  @Test
   void theNextLogOfThePartitionGetsNoFileOfARepair() {
     simulation.run(
         host,

@@ -1,0 +1,41 @@
+package io.millrace.storage.compaction;
+
+import io.millrace.host.DiskFullException;
+import io.millrace.storage.log.PartitionLog;
+import java.io.IOException;
+
+/// The disk space that the rewrite of some segments may use.
+///
+/// If the input fits, the rewrite will succeed, and may borrow half of the reserve. Otherwise it is
+/// still tried, because an input of superseded records needs almost no space. Such an attempt may
+/// fail every time, so it stays away from the reserve, unless the disk is short of space already.
+final class CompactionSpace {
+  /// What the swap needs afterwards.
+  private static final long MIN_FREE_BYTES = 8 << 20;
+
+  private final PartitionLog log;
+
+  /// The space that must stay free.
+  private final long floor;
+
+  CompactionSpace(PartitionLog log, long inputBytes) throws IOException {
+    this.log = log;
+    long free = freeBytes(log);
+    long reserve = log.home().reserve().sizeInBytes();
+    long lowest = Math.max(MIN_FREE_BYTES, Math.min(reserve, free) / 2);
+    this.floor =
+        free - inputBytes >= lowest
+            ? lowest
+            : Math.max(lowest, Math.min(reserve + reserve / 2, free - reserve / 4));
+  }
+
+  static long freeBytes(PartitionLog log) throws IOException {
+    return log.home().host().disk().space(log.path()).usableBytes();
+  }
+
+  void require(int bytes) throws IOException {
+    if (freeBytes(log) - bytes < floor) {
+      throw new DiskFullException("no space to compact " + log.path());
+    }
+  }
+}
