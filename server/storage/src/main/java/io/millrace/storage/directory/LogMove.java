@@ -10,6 +10,7 @@ import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.segment.LogSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -34,6 +35,7 @@ public final class LogMove {
   private final LogDirectory from;
   private final LogDirectory target;
   private final PartitionLog copy;
+  private final int restoredBefore;
 
   /// The number of truncations of the source when the copy began.
   private volatile int truncations;
@@ -45,6 +47,7 @@ public final class LogMove {
     this.from = from;
     this.target = target;
     this.copy = copy;
+    this.restoredBefore = source.damage().restored().size();
     this.truncations = source.truncations();
     copy.attach(source::remote);
     // The copy may have the value of a key, so the source keeps the tombstones that it has not
@@ -186,7 +189,9 @@ public final class LogMove {
       // No checkpoint has the copy until after its rename.
       StartOffset.write(target.home().host().disk(), copy.path(), copy.logStartOffset());
     }
-    List<OffsetRange> lost = source.damage().lostOffsets();
+    List<OffsetRange> lost = new ArrayList<>(source.damage().lostOffsets());
+    // The copy may have passed these offsets before the source had them again.
+    source.damage().restored().stream().skip(restoredBefore).forEach(lost::add);
     if (!lost.isEmpty()) {
       copy.damage().noteLost(lost);
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +33,8 @@ public final class LogDamage {
 
   /// Held while the lost offsets are rewritten, which both a repair and a follower's task do.
   private final ReentrantLock listing = new ReentrantLock();
+
+  private final List<OffsetRange> restored = new CopyOnWriteArrayList<>();
 
   /// Whether the log has lost an end whose last offset is unknown, and has not copied it again.
   private volatile boolean isEndGuessed;
@@ -135,7 +138,17 @@ public final class LogDamage {
   /// Notes that the offsets from `end` on are copied from the leader, and so are no longer lost.
   void forgetLostFrom(long end) throws IOException {
     isEndGuessed = false;
-    LostOffsets.truncateAt(disk, path, end);
+    unlistFrom(end);
+  }
+
+  /// See [LostOffsets#truncateAt].
+  void unlistFrom(long end) throws IOException {
+    listing.lock();
+    try {
+      LostOffsets.truncateAt(disk, path, end);
+    } finally {
+      listing.unlock();
+    }
   }
 
   /// Returns the offset at which a log continues that has yet to skip to `offset`. Its lost end may
@@ -171,10 +184,16 @@ public final class LogDamage {
   public void noteRestored(List<OffsetRange> offsets) throws IOException {
     listing.lock();
     try {
+      restored.addAll(offsets);
       LostOffsets.remove(disk, path, offsets);
     } finally {
       listing.unlock();
     }
+  }
+
+  /// The offsets that were restored since the log was opened, the latest last.
+  public List<OffsetRange> restored() {
+    return List.copyOf(restored);
   }
 
   /// See [LostOffsets#beforeStart].

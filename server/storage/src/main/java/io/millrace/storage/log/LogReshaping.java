@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.DiskFullException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.checkpoint.CompactedOffset;
-import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.checkpoint.PurgedOffset;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.producer.ProducerStates;
@@ -32,6 +31,7 @@ public final class LogReshaping {
   private final Path path;
   private final GuardedState guarded;
   private final LookUps lookUps;
+  private final LogDamage damage;
   private final StartSnapshot startSnapshot;
   private final PurgedOffset purged;
   private final CompactionHolds holds = new CompactionHolds();
@@ -50,7 +50,13 @@ public final class LogReshaping {
   private int revision;
 
   LogReshaping(
-      LogHome home, TopicPartition partition, Path path, GuardedState guarded, LookUps lookUps) {
+      LogHome home,
+      TopicPartition partition,
+      Path path,
+      GuardedState guarded,
+      LookUps lookUps,
+      LogDamage damage) {
+    this.damage = damage;
     this.home = home;
     this.partition = partition;
     this.path = path;
@@ -330,6 +336,6 @@ public final class LogReshaping {
       lock.unlock();
     }
     // After a reset, earlier offsets are missing because the source has deleted them.
-    LostOffsets.truncateAt(home.host().disk(), path, isReset ? 0 : offset);
+    damage.unlistFrom(isReset ? 0 : offset);
   }
 }

@@ -109,7 +109,7 @@ public final class PartitionLog {
     this.damage = new LogDamage(view, home, path, opened.findings());
     LookUps lookUps = new LookUps(path, view, home, partition, guarded::rebuildIndexes);
     this.reads = new TieredReads(view, lookUps);
-    this.reshaping = new LogReshaping(home, partition, path, guarded, lookUps);
+    this.reshaping = new LogReshaping(home, partition, path, guarded, lookUps, damage);
   }
 
   public TopicPartition partition() {

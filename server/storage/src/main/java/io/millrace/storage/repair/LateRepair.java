@@ -19,7 +19,6 @@ import org.slf4j.LoggerFactory;
 /// one that was down for longer than the repair could wait.
 ///
 /// Records that a [SegmentRefill] refuses are kept beside the log, for the operator to restore.
-/// Either way they survive the removal of the other replica.
 record LateRepair(PartitionLog log, OtherReplicas.Peer peer) {
   private static final Logger LOG = LoggerFactory.getLogger(LateRepair.class);
   private static final int MAX_FILE_BYTES = 1 << 30;
@@ -57,7 +56,8 @@ record LateRepair(PartitionLog log, OtherReplicas.Peer peer) {
         int next = segments.indexOf(from) + 1;
         long to = next < segments.count() ? Math.min(end, segments.get(next).baseOffset()) : end;
         BatchCursor first = new PeerBatches(log, peer, List.of(new OffsetRange(from, to))).next();
-        if (first != null && !log.home().truncated().has(log.partition(), fileName(first))) {
+        if (first != null
+            && !log.home().truncated().has(log.partition(), markName(first.baseOffset()))) {
           found
               .computeIfAbsent(next - 1, _ -> new ArrayList<>())
               .add(new OffsetRange(first.baseOffset(), to));
@@ -68,14 +68,15 @@ record LateRepair(PartitionLog log, OtherReplicas.Peer peer) {
     return found;
   }
 
-  private static String fileName(BatchCursor first) {
-    return LogNames.file(first.baseOffset(), LogNames.LOG + LogNames.RESTORED);
+  /// The empty file that shows a copy to be complete. Another broker may have more of the range.
+  private String markName(long offset) {
+    return LogNames.file(offset, ".from-broker-" + peer.id());
   }
 
   private void keep(OffsetRange range) throws IOException, InterruptedException {
     Path kept = log.home().truncated().fill(log.partition(), target -> download(range, target));
     LOG.warn(
-        "{} has lost the offsets {}, where broker {} has records. A running broker cannot put these back, so a copy is in {}. To restore it, see docs/durability.md#damaged-data",
+        "{} has lost the offsets {}, of which broker {} has some or all. A running broker cannot put these back, so a copy is in {}. To restore it, see docs/durability.md#damaged-data",
         log.partition(),
         range,
         peer.id(),
@@ -85,12 +86,11 @@ record LateRepair(PartitionLog log, OtherReplicas.Peer peer) {
   private void download(OffsetRange range, Path directory)
       throws IOException, InterruptedException {
     Disk disk = log.home().host().disk();
-    List<String> names = new ArrayList<>();
     PeerBatches batches = new PeerBatches(log, peer, List.of(range));
     BatchCursor batch = batches.next();
     while (batch != null) {
-      names.add(fileName(batch));
-      Path path = directory.resolve(names.getLast() + LogNames.TEMPORARY);
+      Path path =
+          directory.resolve(LogNames.file(batch.baseOffset(), LogNames.LOG + LogNames.RESTORED));
       try (Disk.File file = disk.open(path, Disk.OpenMode.CREATE_NEW)) {
         for (long size = 0; batch != null && size < MAX_FILE_BYTES; batch = batches.next()) {
           file.write(batch.slice(), size);
@@ -99,9 +99,7 @@ record LateRepair(PartitionLog log, OtherReplicas.Peer peer) {
         file.force();
       }
     }
-    // The name of the first file tells later attempts that the copy is complete.
-    for (String name : names.reversed()) {
-      disk.rename(directory.resolve(name + LogNames.TEMPORARY), directory.resolve(name));
-    }
+    disk.forceDirectory(directory);
+    disk.open(directory.resolve(markName(range.from())), Disk.OpenMode.CREATE_NEW).close();
   }
 }

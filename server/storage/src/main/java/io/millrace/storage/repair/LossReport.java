@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// A report for operators on the records that a log has lost.
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 /// @param setAside the damaged files that were kept
 public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
   private static final int READ_BYTES = 1 << 20;
+  private static final Pattern RANGE = Pattern.compile("(\\d+)(?:-(\\d+))?");
 
   /// Empty if nothing is missing and nothing was set aside. Offsets that the log has again, copied
   /// from another replica or restored, are not missing.
@@ -54,6 +56,19 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
     text.append(text(missing));
     setAside.forEach(file -> text.append('\n').append(file));
     return text.toString();
+  }
+
+  /// The missing offsets in a result of [#toText].
+  public static List<OffsetRange> missingIn(String text) {
+    return RANGE
+        .matcher(text.lines().findFirst().orElse(""))
+        .results()
+        .map(
+            each ->
+                new OffsetRange(
+                    Long.parseLong(each.group(1)),
+                    Long.parseLong(each.group(each.start(2) < 0 ? 1 : 2)) + 1))
+        .toList();
   }
 
   /// Adjacent ranges are merged.

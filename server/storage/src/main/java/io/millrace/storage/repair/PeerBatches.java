@@ -5,9 +5,9 @@ import io.millrace.protocol.record.BatchValidator;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.Placeholders;
-import io.millrace.storage.segment.SegmentSalvage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The batches with records that another replica has within ranges of offsets, in their order.
 final class PeerBatches {
-  /// The free space that each further fetch requires, so that a copy cannot fill the disk.
-  private static final long SPARE_BYTES = 4 << 20;
-
   private final PartitionLog log;
   private final OtherReplicas.Peer peer;
 
@@ -63,7 +60,8 @@ final class PeerBatches {
       return null;
     }
     if (response instanceof OtherReplicas.Answer.Batches(ByteBuffer bytes)) {
-      SegmentSalvage.requireSpace(log.home().host().disk(), log.path(), SPARE_BYTES);
+      log.home().reserve().noteAppended(bytes.remaining());
+      log.home().reserve().admit(DiskReserve.Use.PRODUCED);
       BatchCursor batch = RecordBatches.over(bytes);
       if (batch.next() && batch.lastOffset() >= range.from()) {
         return batch;

@@ -19,7 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Puts lost records back into a segment of a log in use. Each instance is used once.
 ///
 /// It refuses records of transactions, because the log's index of aborted transactions may have
-/// been built without them. It refuses compacted logs, where they could outlive their tombstones.
+/// been built without them. It refuses compacted logs, where they could outlive their tombstones,
+/// and tiered logs, whose store would keep the gap.
 final class SegmentRefill {
   private final PartitionLog log;
   private final Disk disk;
@@ -41,7 +42,7 @@ final class SegmentRefill {
     rewriting.lockInterruptibly();
     try {
       requireOpen();
-      return !log.mayBeCompacted() && tryReplace() ? restored : List.of();
+      return !log.mayBeCompacted() && log.remote() == null && tryReplace() ? restored : List.of();
     } finally {
       rewriting.unlock();
     }

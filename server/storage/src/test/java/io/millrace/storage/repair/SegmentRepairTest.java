@@ -16,6 +16,7 @@ import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.compaction.CompactionTest;
 import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.directory.LogMove;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
@@ -224,6 +225,22 @@ final class SegmentRepairTest {
     assertThat(log.damage().lostOffsets()).isEmpty();
     assertThat(directory.truncatedRecords()).isEmpty();
     assertHoldsForGood();
+  }
+
+  @Test
+  void aMoveThatHasPassedTheGapListsIt() throws Exception {
+    damage(host.disk(), temporary.resolve("data"), 3, Damage.BYTE_CHANGED);
+    assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(4)).isTrue();
+    try (LogDirectory target = Fixture.open(temporary.resolve("target"))) {
+      LogMove move = LogMove.begin(log, directory, target);
+      while (!move.hasCaughtUp()) {
+        var _ = move.copy(LogMove.PIECE_BYTES);
+      }
+      repairLate();
+      move.complete();
+      String report = LossReport.of(move.adopt()).orElseThrow().toText();
+      assertThat(LossReport.missingIn(report)).containsExactly(new OffsetRange(4, 5));
+    }
   }
 
   @Test
