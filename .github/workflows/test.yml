@@ -25,13 +25,13 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
-      - if: matrix.part != 'deploy'
+      - if: matrix.part != 'deploy' && matrix.part != 'chaos'
         run: |
           tree=$(git rev-parse 'HEAD^{tree}')
           build/test ${{ matrix.part }} ${{ matrix.time }} "-Dmillrace.start=$((16#${tree:0:8}))"
       # These tests use namespaces, and are skipped without root.
-      - if: matrix.part == 'deploy'
-        run: sudo --preserve-env=HOME,JAVA_HOME env "PATH=$PATH" build/test deploy
+      - if: matrix.part == 'deploy' || matrix.part == 'chaos'
+        run: sudo --preserve-env=HOME,JAVA_HOME env "PATH=$PATH" build/test ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
