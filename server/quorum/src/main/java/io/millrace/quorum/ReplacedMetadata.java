@@ -124,6 +124,9 @@ final class ReplacedMetadata {
   private void copyFile(Path from, Path to) throws IOException {
     try (Disk.File source = disk.openReadOnly(from);
         Disk.File target = disk.open(to, Disk.OpenMode.CREATE_PRIVATE)) {
+      if (disk.space(directory).usableBytes() < source.size() + SPARE_BYTES) {
+        throw new IOException("there is too little disk space for a copy of " + from);
+      }
       ByteBuffer buffer = ByteBuffer.allocate(256 << 10);
       long at = 0;
       while (source.read(buffer.clear(), at) > 0) {
