@@ -25,16 +25,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Describes the log directories of this broker: the size of each partition, and the space on the
 /// disk. An offline directory has only the error KAFKA_STORAGE_ERROR. A replica that is being moved
 /// is in two directories, and its copy is marked as the future replica. Millrace-specific fields
-/// carry the losses of a log , the impairment of a directory, and the records that followers have
+/// carry the losses of a log, the impairment of a directory, and the records that followers have
 /// truncated there.
 ///
 /// Versions: 1 is the oldest; 2 has tagged fields; 3 adds a top-level error; 4 the total and usable
 /// bytes (KIP-827); 5 whether a directory is cordoned (KIP-1066).
 public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsRequest> {
+  private static final Logger LOG = LoggerFactory.getLogger(DescribeLogDirsHandler.class);
   private static final short FIRST_WITH_TAGS = 2;
 
   private final LogDirectories directories;
@@ -62,10 +65,15 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
     Predicate<TopicPartition> isWanted = wanted(request);
     List<DescribeLogDirsResponse.DescribeLogDirsResult> results = new ArrayList<>();
     for (LogDirectory directory : directories.opened()) {
-      results.add(
-          directory.isFailed()
-              ? offline(directory.path())
-              : result(directory, isWanted, context.version()));
+      try {
+        results.add(
+            directory.isFailed()
+                ? offline(directory.path())
+                : result(directory, isWanted, context.version()));
+      } catch (IOException e) {
+        LOG.warn("Cannot describe {}: {}", directory.path(), e.toString());
+        results.add(offline(directory.path()));
+      }
     }
     directories.unopened().forEach(path -> results.add(offline(path)));
     return new Reply.Now(DescribeLogDirsResponse.builder().results(results).build());
