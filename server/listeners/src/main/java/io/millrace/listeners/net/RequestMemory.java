@@ -132,7 +132,7 @@ public final class RequestMemory {
     Map.Entry<Long, Integer> oldest = queue.firstEntry();
     return oldest == null || oldest.getKey() == ticket
         ? 0
-        : Math.min(oldest.getValue(), capacity / 8);
+        : Math.min(oldest.getValue(), capacity / 4);
   }
 
   /// Makes the waiting requests check their conditions again.
