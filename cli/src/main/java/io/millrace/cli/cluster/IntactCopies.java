@@ -34,10 +34,20 @@ final class IntactCopies {
         out.printf("node %d does not say whether it has damaged data%n", broker.brokerId());
       }
     }
+    if (copies.hasLosses()) {
+      for (var topic : client.topics()) {
+        topic
+            .partitions()
+            .forEach(
+                each ->
+                    copies.ignoreLagging(
+                        topic.name() + "-" + each.partitionIndex(), each.isrNodes(), leaving));
+      }
+    }
     List<String> partitions = copies.onlyOn(leaving);
     if (!partitions.isEmpty()) {
       throw new IOException(
-          "broker %d may have the last copy of records that the other replicas of %d partitions have lost, such as %s ('millrace cluster status'). Try again in a minute, when they have copied them. Records of transactions and compacted topics have to be restored by hand (docs/durability.md#damaged-data). To go on without them, move these partitions with 'millrace cluster move'"
+          "broker %d may have the last copy of records that the other replicas of %d partitions have lost, such as %s ('millrace cluster status'). Try again in a minute, when they have copied them. Records of transactions and of compacted or tiered topics have to be restored by hand (docs/durability.md#damaged-data). To go on without them, move these partitions with 'millrace cluster move'"
               .formatted(leaving, partitions.size(), partitions.getFirst()));
     }
   }
@@ -53,6 +63,26 @@ final class IntactCopies {
               .put(broker, ranges.isEmpty() ? List.of() : List.of(ranges.split(", ", -1)));
         }
       }
+    }
+  }
+
+  private boolean hasLosses() {
+    return missing.values().stream()
+        .flatMap(each -> each.values().stream())
+        .anyMatch(each -> !each.isEmpty());
+  }
+
+  /// A replica that is out of sync may list no loss only because it has not reached it.
+  void ignoreLagging(String partition, List<Integer> isr, int leaving) {
+    Map<Integer, List<String>> replicas = missing.get(partition);
+    if (replicas != null) {
+      replicas
+          .entrySet()
+          .removeIf(
+              each ->
+                  each.getKey() != leaving
+                      && !isr.contains(each.getKey())
+                      && each.getValue().isEmpty());
     }
   }
 

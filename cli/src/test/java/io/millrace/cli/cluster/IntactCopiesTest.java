@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,16 @@ final class IntactCopiesTest {
 
     assertThat(copies.onlyOn(1)).hasSize(count);
     assertThat(copies.onlyOn(4)).isEmpty();
+  }
+
+  @Test
+  void aReplicaThatIsStillCopyingDoesNotCount() {
+    copies.add(1, LossTableTest.answer(""));
+    copies.add(2, LossTableTest.answer("7"));
+    String partition = copies.onlyOn(1).getFirst();
+    copies.add(3, LossTableTest.answer(""));
+    copies.ignoreLagging(partition, List.of(1, 2), 1);
+    assertThat(copies.onlyOn(1)).containsExactly(partition);
   }
 
   @Test

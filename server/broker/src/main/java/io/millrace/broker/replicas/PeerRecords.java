@@ -7,6 +7,7 @@ import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -166,6 +168,12 @@ public final class PeerRecords implements OtherReplicas {
         .filter(id -> id != brokerId && image.broker(id).filter(Broker::isActive).isPresent())
         .<Peer>map(id -> new PeerLog(clock, peers, id, log))
         .toList();
+  }
+
+  @Override
+  public Map<TopicPartition, List<OffsetRange>> lostAtLeaders(List<TopicPartition> partitions)
+      throws InterruptedException {
+    return new LeaderLosses(clock, peers).ask(metadata.committed(), partitions);
   }
 
   @Override

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -295,6 +296,32 @@ class DamagedReplicaTest {
     assertThat(only.host().disk().exists(REPLICA)).isFalse();
     assertThat(only.host().disk().files(DATA))
         .anyMatch(file -> file.toString().matches(".*-truncated/.*log.quarantined"));
+  }
+
+  @Test
+  void oneThatWasGivenToAnotherKeepsWhatItsLeaderHasLost() throws IOException {
+    Node damaged = leader();
+    Node away = cluster.node(partition().replicas().getLast());
+    away.kill();
+    reassign(List.of(damaged.id()));
+    simulation.runUntil(() -> partition().replicas().size() == 1, LIMIT);
+    Path lost = segments(damaged.host().disk()).getFirst();
+    byte[] bytes = damaged.host().disk().content(lost).orElseThrow();
+    bytes[bytes.length - 1]++;
+    damaged.host().disk().tamper(lost, Optional.of(bytes));
+    simulation.run(
+        damaged.host(), "report", () -> hosted(damaged).log().home().damages().add(NAME, 0));
+    simulation.runFor(Duration.ofSeconds(5));
+    assertThat(missing(damaged)).isNotEmpty();
+
+    away.restart();
+    simulation.runUntil(away::isServing, LIMIT);
+    simulation.runFor(Duration.ofSeconds(15));
+    assertThat(away.host().disk().files(DATA))
+        .filteredOn(file -> file.toString().startsWith(REPLICA.toString()))
+        .singleElement()
+        .asString()
+        .endsWith("-truncated/" + lost.getFileName());
   }
 
   /// Nothing would ever use it again.

@@ -86,8 +86,13 @@ public final class LostOffsets {
   /// would look lost.
   public static void remove(Disk disk, Path directory, List<OffsetRange> restored)
       throws IOException {
-    List<OffsetRange> left = read(disk, directory).orElse(List.of());
-    for (OffsetRange gone : restored) {
+    write(disk, directory, without(read(disk, directory).orElse(List.of()), restored));
+  }
+
+  /// The offsets of `ranges` that are not among the `removed` ones.
+  public static List<OffsetRange> without(List<OffsetRange> ranges, List<OffsetRange> removed) {
+    List<OffsetRange> left = ranges;
+    for (OffsetRange gone : removed) {
       left =
           left.stream()
               .flatMap(
@@ -98,7 +103,7 @@ public final class LostOffsets {
               .filter(range -> !range.isEmpty())
               .toList();
     }
-    write(disk, directory, merged(left));
+    return merged(left);
   }
 
   /// Merges the offsets into as few ranges as possible, in offset order.

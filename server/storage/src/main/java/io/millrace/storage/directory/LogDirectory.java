@@ -52,6 +52,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -641,7 +642,8 @@ public final class LogDirectory implements Closeable {
     } catch (DiskFullException e) {
       LOG.warn("The damaged files of {} cannot be kept: {}", partition, e.getMessage());
     }
-    deleteOnlyLog(partition);
+    deleteOnlyLog(
+        partition, (renamed, delayMs) -> repairs.deleteDeparted(partition, renamed, delayMs));
   }
 
   /// Deletes a log that is in another directory now. Its damaged files and truncated records were
@@ -657,6 +659,12 @@ public final class LogDirectory implements Closeable {
   }
 
   private void deleteOnlyLog(TopicPartition partition) throws IOException {
+    deleteOnlyLog(partition, home.deletions()::addDirectory);
+  }
+
+  /// @param deletion gets the renamed directory and its delay in milliseconds
+  private void deleteOnlyLog(TopicPartition partition, ObjLongConsumer<Path> deletion)
+      throws IOException {
     home.failure().throwIfHappened();
     PartitionLog log = logs.remove(partition);
     if (log != null) {
@@ -667,8 +675,7 @@ public final class LogDirectory implements Closeable {
       try {
         Path renamed = loader.rename(partition, LogNames.DELETED_DIRECTORY);
         loader.forgetDeparted(partition);
-        home.deletions()
-            .addDirectory(renamed, log == null ? 0 : log.config().retention().fileDeleteDelayMs());
+        deletion.accept(renamed, log == null ? 0 : log.config().retention().fileDeleteDelayMs());
       } catch (DiskFullException e) {
         // There is no space even for a rename.
         Deletions.remove(disk, path.resolve(partition.toString()));

@@ -34,6 +34,9 @@ public final class DamageReports {
   @GuardedBy("lock")
   private boolean isClosed;
 
+  @GuardedBy("lock")
+  private boolean isWoken;
+
   private final AtomicLong found = new AtomicLong();
 
   public DamageReports(Clock clock) {
@@ -67,7 +70,7 @@ public final class DamageReports {
     return take(Deadline.NEVER);
   }
 
-  /// Like [#take()], but also returns null at the deadline.
+  /// Like [#take()], but also returns null at the deadline, or after [#wake].
   public @Nullable Location take(Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
@@ -82,9 +85,24 @@ public final class DamageReports {
           }
           next = next.earlier(entry.getValue());
         }
+        if (isWoken && !deadline.isNever()) {
+          isWoken = false;
+          break;
+        }
         clock.await(lock, changed, next);
       }
       return null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Ends the present or next wait that has a deadline.
+  public void wake() {
+    lock.lock();
+    try {
+      isWoken = true;
+      changed.signalAll();
     } finally {
       lock.unlock();
     }

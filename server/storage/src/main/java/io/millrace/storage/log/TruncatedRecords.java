@@ -94,12 +94,18 @@ public final class TruncatedRecords {
     if (files.isEmpty()) {
       return;
     }
+    Path kept = keepFiles(partition, log, files);
+    LOG.warn("The damaged files of {} are in {} now: {}", partition, kept, files);
+  }
+
+  /// The same for any of its files. Returns their new directory.
+  public Path keepFiles(TopicPartition partition, Path log, List<String> files) throws IOException {
     Path kept = fill(partition, _ -> {});
     for (String name : files) {
       disk.rename(log.resolve(name), kept.resolve(name));
     }
     disk.forceDirectory(kept);
-    LOG.warn("The damaged files of {} are in {} now: {}", partition, kept, files);
+    return kept;
   }
 
   private void copyAll(List<Segment> segments, int position, Path file) throws IOException {

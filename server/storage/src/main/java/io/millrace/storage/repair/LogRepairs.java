@@ -10,6 +10,7 @@ import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.LogSegments;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,11 +33,13 @@ public final class LogRepairs {
 
   private final Map<DamageReports.Location, RepairAttempts> unrepaired = new HashMap<>();
 
+  private final DepartedLogs departed;
   private Tasks.@Nullable Task task;
 
   public LogRepairs(LogHome home, Function<TopicPartition, Optional<PartitionLog>> logs) {
     this.home = home;
     this.logs = logs;
+    this.departed = new DepartedLogs(home);
   }
 
   /// Starts repairing. Call once.
@@ -47,6 +50,13 @@ public final class LogRepairs {
   /// Also looks for the records that the `reviewed` logs have given up.
   public void start(OtherReplicas others, Supplier<List<PartitionLog>> reviewed) {
     task = home.host().tasks().startDedicated("log-repairs", () -> run(others, reviewed));
+  }
+
+  /// Deletes the renamed directory of a replica that has moved away, except for the segments with
+  /// records that its leader has lost.
+  public void deleteDeparted(TopicPartition partition, Path directory, long delayMs) {
+    departed.add(partition, directory, delayMs);
+    home.damages().wake();
   }
 
   public void stop() throws IOException {
@@ -68,8 +78,11 @@ public final class LogRepairs {
       } else if (place != null) {
         repair(place, others);
       } else {
-        reviews.run(reviewed.get());
-        nextReview = clock.deadlineIn(LossReviews.INTERVAL);
+        departed.review(others);
+        if (clock.isPast(nextReview)) {
+          reviews.run(reviewed.get());
+          nextReview = clock.deadlineIn(LossReviews.INTERVAL);
+        }
       }
     }
   }

@@ -1,10 +1,12 @@
 package io.millrace.storage.repair;
 
+import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /// The other replicas of a partition, from which a damaged log recovers its lost records.
@@ -62,6 +64,13 @@ public interface OtherReplicas {
   /// then do the logs agree.
   default List<Peer> inSync(PartitionLog log) {
     return List.of();
+  }
+
+  /// Asks the leaders of partitions for the offsets that they have lost. Leaves out the partitions
+  /// for which that is not known now.
+  default Map<TopicPartition, List<OffsetRange>> lostAtLeaders(List<TopicPartition> partitions)
+      throws InterruptedException {
+    return Map.of();
   }
 
   /// Reads the whole log of a replica that has all committed records, to find out whether it could
