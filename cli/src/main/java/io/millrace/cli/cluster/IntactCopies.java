@@ -16,6 +16,7 @@ import java.util.TreeMap;
 /// copied them again.
 final class IntactCopies {
   private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(5);
+  private static final String UNKNOWN = "node %d does not say whether it has damaged data%n";
 
   /// The ranges of missing offsets, by partition and broker.
   private final Map<String, Map<Integer, List<String>>> missing = new TreeMap<>();
@@ -27,11 +28,16 @@ final class IntactCopies {
       try {
         if (!broker.isFenced()) {
           var address = new Net.Endpoint(broker.host(), broker.port());
-          copies.add(broker.brokerId(), client.logDirectories(address, BROKER_TIMEOUT));
+          DescribeLogDirsResponse response = client.logDirectories(address, BROKER_TIMEOUT);
+          copies.add(broker.brokerId(), response);
+          if (response.errorCode() != 0
+              || response.results().stream().anyMatch(each -> each.errorCode() != 0)) {
+            out.printf(UNKNOWN, broker.brokerId());
+          }
         }
       } catch (IOException e) {
         // A broker that fails has to be drained too.
-        out.printf("node %d does not say whether it has damaged data%n", broker.brokerId());
+        out.printf(UNKNOWN, broker.brokerId());
       }
     }
     if (copies.hasLosses()) {

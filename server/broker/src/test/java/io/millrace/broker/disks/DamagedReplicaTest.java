@@ -314,8 +314,16 @@ class DamagedReplicaTest {
     simulation.runFor(Duration.ofSeconds(5));
     assertThat(missing(damaged)).isNotEmpty();
 
+    // Without a leader it cannot decide, not even after a restart.
+    damaged.kill();
     away.restart();
     simulation.runUntil(away::isServing, LIMIT);
+    simulation.runFor(Duration.ofSeconds(5));
+    away.kill();
+    away.restart();
+    simulation.runUntil(away::isServing, LIMIT);
+    damaged.restart();
+    simulation.runUntil(cluster::isWhole, LIMIT);
     simulation.runFor(Duration.ofSeconds(15));
     assertThat(away.host().disk().files(DATA))
         .filteredOn(file -> file.toString().startsWith(REPLICA.toString()))

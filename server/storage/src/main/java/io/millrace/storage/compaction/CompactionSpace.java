@@ -23,10 +23,15 @@ final class CompactionSpace {
     long free = freeBytes(log);
     long reserve = log.home().reserve().sizeInBytes();
     long lowest = Math.max(MIN_FREE_BYTES, Math.min(reserve, free) / 2);
-    this.floor =
-        free - inputBytes >= lowest
-            ? lowest
-            : Math.max(lowest, Math.min(reserve + reserve / 2, free - reserve / 4));
+    // Below this, deleted topics are purged and retention runs early.
+    long comfortable = reserve + reserve / 2;
+    if (free - inputBytes >= lowest) {
+      this.floor = lowest;
+    } else if (free > comfortable && free < inputBytes) {
+      this.floor = Math.max(lowest, comfortable);
+    } else {
+      this.floor = Math.max(lowest, free > reserve + reserve / 8 ? reserve : free - reserve / 4);
+    }
   }
 
   static long freeBytes(PartitionLog log) throws IOException {

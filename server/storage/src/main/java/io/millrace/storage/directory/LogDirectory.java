@@ -268,7 +268,7 @@ public final class LogDirectory implements Closeable {
     for (String name : disk.list(path)) {
       holdsPartitions = holdsPartitions || LogNames.partition(name).isPresent();
       if (name.endsWith(LogNames.DELETED_DIRECTORY)) {
-        home.deletions().addDirectory(path.resolve(name), 0);
+        repairs.deleteLeftOver(path.resolve(name));
       } else if (name.endsWith(LogNames.FUTURE_DIRECTORY)) {
         futures.noteLeft(name);
       } else if (name.endsWith(LogNames.STRAY_DIRECTORY)) {

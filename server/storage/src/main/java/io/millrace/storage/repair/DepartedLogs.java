@@ -6,14 +6,17 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.log.LogHome;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.segment.SegmentSalvage;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.Logger;
@@ -23,6 +26,10 @@ import org.slf4j.LoggerFactory;
 /// leader has said which offsets it has lost, because it may hold the last copy of these.
 final class DepartedLogs {
   private static final Logger LOG = LoggerFactory.getLogger(DepartedLogs.class);
+
+  /// The file that keeps a start from deleting such a directory. It has the partition's name, which
+  /// that of the directory may shorten.
+  private static final String MARK = "departed";
 
   private final LogHome home;
   private final Disk disk;
@@ -43,7 +50,26 @@ final class DepartedLogs {
   }
 
   void add(TopicPartition partition, Path directory, long deleteDelayMs) {
+    // Not forced: metadata changes wait for this, and the leader usually responds at once.
+    try (Disk.File mark = disk.open(directory.resolve(MARK), Disk.OpenMode.CREATE_IF_MISSING)) {
+      mark.write(StandardCharsets.UTF_8.encode(partition.toString()), 0);
+    } catch (IOException e) {
+      LOG.warn("A restart would delete {} without asking its leader: {}", directory, e.toString());
+    }
     waiting.add(new Departed(partition, directory, deleteDelayMs));
+  }
+
+  /// Takes a directory that an earlier process had renamed for deletion.
+  void addLeftOver(Path directory) {
+    Optional<TopicPartition> partition = Optional.empty();
+    try {
+      partition = SmallFile.readText(disk, directory.resolve(MARK)).flatMap(LogNames::partition);
+    } catch (IOException e) {
+      LOG.warn("{} cannot be read, and is deleted: {}", directory, e.toString());
+    }
+    partition.ifPresentOrElse(
+        each -> waiting.add(new Departed(each, directory, 0)),
+        () -> home.deletions().addDirectory(directory, 0));
   }
 
   void review(OtherReplicas others) throws InterruptedException {
@@ -61,6 +87,7 @@ final class DepartedLogs {
           problem = "no leader has confirmed that it has the records of " + each.partition;
         } else {
           keepLastCopies(each, ranges);
+          disk.delete(each.directory.resolve(MARK));
           waiting.remove(each);
           home.deletions().addDirectory(each.directory, each.deleteDelayMs);
         }
@@ -84,6 +111,14 @@ final class DepartedLogs {
     List<String> files = segmentsWith(wanted, log.directory);
     if (files.isEmpty()) {
       return;
+    }
+    // On a full disk, only this makes room for the new directory.
+    for (String name : disk.list(log.directory)) {
+      if (name.endsWith(LogNames.LOG)
+          && !files.contains(name)
+          && home.reserve().missingBytes() > 0) {
+        disk.delete(log.directory.resolve(name));
+      }
     }
     Path kept = home.truncated().keepFiles(log.partition, log.directory, files);
     LOG.error(

@@ -91,13 +91,15 @@ record LateRepair(PartitionLog log, OtherReplicas.Peer peer) {
     while (batch != null) {
       Path path =
           directory.resolve(LogNames.file(batch.baseOffset(), LogNames.LOG + LogNames.RESTORED));
-      try (Disk.File file = disk.open(path, Disk.OpenMode.CREATE_NEW)) {
+      Path partial = path.resolveSibling(path.getFileName() + LogNames.TEMPORARY);
+      try (Disk.File file = disk.open(partial, Disk.OpenMode.CREATE_NEW)) {
         for (long size = 0; batch != null && size < MAX_FILE_BYTES; batch = batches.next()) {
           file.write(batch.slice(), size);
           size += batch.sizeInBytes();
         }
         file.force();
       }
+      disk.rename(partial, path);
     }
     disk.forceDirectory(directory);
     disk.open(directory.resolve(markName(range.from())), Disk.OpenMode.CREATE_NEW).close();

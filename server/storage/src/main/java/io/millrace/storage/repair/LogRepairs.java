@@ -59,6 +59,11 @@ public final class LogRepairs {
     home.damages().wake();
   }
 
+  /// Continues a deletion that an earlier process has begun.
+  public void deleteLeftOver(Path directory) {
+    departed.addLeftOver(directory);
+  }
+
   public void stop() throws IOException {
     home.damages().close();
     if (task != null) {
