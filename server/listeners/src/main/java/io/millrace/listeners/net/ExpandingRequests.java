@@ -5,6 +5,8 @@ import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
 import io.millrace.protocol.message.DescribeConfigsRequest;
 import io.millrace.protocol.message.DescribeGroupsRequest;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest;
+import io.millrace.protocol.message.ListGroupsRequest;
+import io.millrace.protocol.message.ListTransactionsRequest;
 import io.millrace.protocol.message.OffsetFetchRequest;
 import io.millrace.protocol.message.ShareGroupDescribeRequest;
 import io.millrace.protocol.message.StreamsGroupDescribeRequest;
@@ -26,6 +28,8 @@ final class ExpandingRequests {
           case ConsumerGroupDescribeRequest each -> each.groupIds().size();
           case ShareGroupDescribeRequest each -> each.groupIds().size();
           case StreamsGroupDescribeRequest each -> each.groupIds().size();
+          // These name everything, and keep their results while they wait for a commit.
+          case ListGroupsRequest _, ListTransactionsRequest _ -> Integer.MAX_VALUE;
           default -> 0;
         };
     return names > MANY;

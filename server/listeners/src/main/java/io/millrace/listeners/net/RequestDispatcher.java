@@ -211,8 +211,18 @@ final class RequestDispatcher {
               if (!responses.hasRoomFor(keptBytes)) {
                 return refuseForHeap(request);
               }
-              Optional<Reply> refusal = usage.admit(body, sizeInBytes, mayWait);
-              return refusal.isPresent() ? refusal.get() : request.handler().handle(body, context);
+              // A handler may wait too, for a disk or a lock. Large requests have their turn
+              // instead.
+              Runnable release =
+                  responses.hold(heapLimit == LargeRequests.SMALL_BYTES ? keptBytes : 0);
+              try {
+                Optional<Reply> refusal = usage.admit(body, sizeInBytes, mayWait);
+                return refusal.isPresent()
+                    ? refusal.get()
+                    : request.handler().handle(body, context);
+              } finally {
+                release.run();
+              }
             }));
   }
 

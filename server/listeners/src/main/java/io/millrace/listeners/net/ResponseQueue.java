@@ -238,6 +238,16 @@ final class ResponseQueue {
     return buffers.hasRoomFor(heapBytes);
   }
 
+  /// Counts the heap of a request that is being handled, until the result is run.
+  Runnable hold(long heapBytes) {
+    SendBuffers counted = buffers;
+    if (heapBytes < counted.minLargeBytes()) {
+      return () -> {};
+    }
+    counted.addOwed(heapBytes);
+    return () -> counted.addOwed(-heapBytes);
+  }
+
   /// Has a platform thread write from the next response on.
   void dedicate(SendBuffers others) {
     lock.lock();

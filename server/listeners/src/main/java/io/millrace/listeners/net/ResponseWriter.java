@@ -30,6 +30,8 @@ final class ResponseWriter {
   /// The heap of the objects for one partition in a fetch response.
   private static final int FETCHED_PARTITION_BYTES = 350;
 
+  private static final int ABORTED_TRANSACTION_BYTES = 64;
+
   private final Net.Connection socket;
   private final MessageWriter writer = new MessageWriter().cutLongText();
   private final Clock clock;
@@ -146,13 +148,17 @@ final class ResponseWriter {
 
   /// The heap that a response takes beside its bytes.
   private static long objectBytes(ApiMessage response) {
-    long partitions = 0;
+    long bytes = 0;
     if (WrappedResponse.unwrap(response) instanceof FetchResponse fetch) {
       for (FetchResponse.FetchableTopicResponse topic : fetch.responses()) {
-        partitions += topic.partitions().size();
+        for (FetchResponse.PartitionData partition : topic.partitions()) {
+          List<?> aborted = partition.abortedTransactions();
+          bytes += FETCHED_PARTITION_BYTES;
+          bytes += aborted == null ? 0 : (long) aborted.size() * ABORTED_TRANSACTION_BYTES;
+        }
       }
     }
-    return partitions * FETCHED_PARTITION_BYTES;
+    return bytes;
   }
 
   void write(Encoded encoded) throws IOException {
