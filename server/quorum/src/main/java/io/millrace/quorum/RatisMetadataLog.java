@@ -300,6 +300,7 @@ public final class RatisMetadataLog implements MetadataLog {
       RatisQuorum current = Objects.requireNonNull(quorum);
       var _ = current.describe();
       current.keepAddresses();
+      running().retryFailedElection();
       membership.confirm();
       DivisionInfo info = division().getInfo();
       if (info.isLeaderReady()) {
@@ -367,7 +368,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
   /// Makes the engine step down. A leader that commits nothing would keep the others from electing
   /// a better one, so the node exits if the engine does not step down.
-  private void resignFrom(int epoch) throws InterruptedException {
+  void resignFrom(int epoch) throws InterruptedException {
     RunningEngine current = running;
     if (isClosing || current == null || current.resign(epoch, host.clock())) {
       return;

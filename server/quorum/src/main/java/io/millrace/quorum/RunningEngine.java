@@ -4,11 +4,13 @@ import io.millrace.host.Clock;
 import io.millrace.metadata.CommandFailedException;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
@@ -144,6 +146,39 @@ final class RunningEngine {
       return true;
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("this version of Ratis starts a follower in another way", e);
+    }
+  }
+
+  /// Makes a candidate a follower again if its election has ended with an exception, as when it
+  /// could not store its vote. Ratis leaves it a candidate that never asks for votes.
+  void retryFailedElection() throws IOException {
+    RaftServer.Division division = division();
+    if (!division.getInfo().isCandidate()) {
+      return;
+    }
+    try {
+      Method toFollower =
+          division
+              .getClass()
+              .getDeclaredMethod(
+                  "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
+      toFollower.setAccessible(true);
+      // The engine changes its role and starts the election under this monitor.
+      synchronized (division) {
+        Object election =
+            ((AtomicReference<?>) field(field(division, "role"), "leaderElection")).get();
+        DivisionInfo info = division.getInfo();
+        if (info.isAlive()
+            && info.isCandidate()
+            && (election == null || !((Thread) field(election, "daemon")).isAlive())) {
+          LOG.warn("This node's election in the metadata quorum has failed. Retrying");
+          toFollower.invoke(division, info.getCurrentTerm(), false, "a failed election");
+        }
+      }
+    } catch (InvocationTargetException e) {
+      LOG.warn("Cannot end a failed election: {}. Retrying", String.valueOf(e.getCause()));
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Ratis runs elections in another way", e);
     }
   }
 
