@@ -152,6 +152,12 @@ final class Housekeeping {
     home.flusher().retryStalled();
     // Kafka's checkpoints in a directory without an identity would make it look like Kafka's.
     preparation.finish();
+    // Otherwise new files would go into the empty mount point.
+    if (!home.host().disk().exists(path.resolve(MetaProperties.FILE))) {
+      throw new IOException(
+          path.resolve(MetaProperties.FILE)
+              + " is gone: its disk was unmounted, or its files were removed");
+    }
     preparation.tryMarkFormat();
     if (clock.isPast(checkpointDue)) {
       checkpoint();

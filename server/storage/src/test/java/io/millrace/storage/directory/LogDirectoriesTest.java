@@ -122,6 +122,18 @@ final class LogDirectoriesTest {
   }
 
   @Test
+  void aDirectoryFailsIfItsDiskIsUnmounted() throws Exception {
+    try (LogDirectories directories = open()) {
+      LogDirectory unmounted = directories.opened().getLast();
+      Files.delete(second.resolve(MetaProperties.FILE));
+      while (!unmounted.isFailed()) {
+        Thread.sleep(10);
+      }
+      assertThatThrownBy(() -> openLog(unmounted)).hasStackTraceContaining("unmounted");
+    }
+  }
+
+  @Test
   void allBelongToOneNodeOfOneCluster() throws IOException {
     Uuid secondId;
     try (LogDirectories directories = open()) {
