@@ -1,6 +1,7 @@
 package io.millrace.storage.compaction;
 
 import io.millrace.host.Clock;
+import io.millrace.host.DiskFullException;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.BatchFilter;
 import io.millrace.protocol.record.DecompressionLimit;
@@ -83,6 +84,10 @@ final class Compaction {
   /// Whether all records so far were past `retention.ms`.
   private boolean isExpired = true;
 
+  /// Why a group was left as it is. Later ones may still free space. Their tombstones and markers
+  /// stay, because that group may have the records that need them.
+  private @Nullable DiskFullException skipped;
+
   private Compaction(DirtyPart dirty, Clock clock, Pace pace) {
     this.log = dirty.log();
     this.config = log.config();
@@ -117,6 +122,9 @@ final class Compaction {
           return new Result(from, before, before);
         }
         after += written.getAsLong();
+      }
+      if (skipped != null) {
+        throw skipped;
       }
       return new Result(Math.max(from, mapped), before, after);
     }
@@ -226,6 +234,11 @@ final class Compaction {
     }
     try {
       return log.isOffline() ? OptionalLong.empty() : rewrite(group, latest, mapped, transactions);
+    } catch (DiskFullException e) {
+      skipped = e;
+      isExpired = false;
+      purgedTo = 0;
+      return OptionalLong.of(group.stream().mapToLong(Segment::sizeInBytes).sum());
     } finally {
       rewriting.unlock();
     }
@@ -306,7 +319,8 @@ final class Compaction {
   }
 
   private boolean isBeyondHorizon(BatchCursor batch) {
-    return batch.hasDeleteHorizon()
+    return skipped == null
+        && batch.hasDeleteHorizon()
         && nowMs >= batch.baseTimestamp()
         && batch.lastOffset() < log.reshaping().holds().tombstonesFrom();
   }
@@ -324,7 +338,8 @@ final class Compaction {
       boolean areTombstonesOver = isBeyondHorizon(batch);
       long expiredTo = isExpired ? log.reshaping().holds().tombstonesFrom() : 0;
       // The time of a tombstone begins when the values that it deletes are gone.
-      long horizon = batch.lastOffset() < mapped ? horizon() : RecordBatches.NO_TIMESTAMP;
+      long horizon =
+          skipped == null && batch.lastOffset() < mapped ? horizon() : RecordBatches.NO_TIMESTAMP;
       kept =
           filter.keep(
               batch,
@@ -368,6 +383,10 @@ final class Compaction {
     EndMarker marker = EndMarker.read(batch.buffer(), batch.position());
     if (marker == null) {
       return isNeeded || batch.recordCount() > 0 ? batch.slice() : null;
+    }
+    if (skipped != null) {
+      // Stands for the batches that were not read.
+      var _ = transactions.noteBatchAndCheckAborted(marker.producerId(), batch.baseOffset());
     }
     if (transactions.end(marker.producerId())) {
       AbortedTransaction aborted = transactions.abortedBy(marker.producerId(), batch.baseOffset());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Clock;
+import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -512,6 +513,42 @@ public class CompactionTest {
         Thread.sleep(1);
       }
       assertThat(large.sizeInBytes()).isEqualTo(largeBefore);
+    }
+  }
+
+  @Test
+  void aSegmentThatDoesNotFitHoldsUpNoLaterOneAndKeepsItsOutcomes() throws Exception {
+    Host host = Fixture.host();
+    FaultyDisk disk = new FaultyDisk(host.disk());
+    try (LogDirectory opened =
+        LogDirectory.open(Fixture.withDisk(host, disk), path, Fixture.OPTIONS)) {
+      PartitionLog log =
+          Fixture.openLog(
+              opened, ConfigBuilder.from(WITHOUT_TOMBSTONES).segmentBytes(1 << 30).build());
+      for (int i = 0; i < 6; i++) {
+        Fixture.append(
+            log,
+            new RecordBatchBuilder()
+                .append(i, bytes("large" + i % 5), new byte[1_000_000])
+                .build());
+      }
+      SplittableRandom random = new SplittableRandom(1);
+      for (int i = 0; i < 400; i++) {
+        append(log, random);
+        if (i == 200) {
+          log.reshaping().roll(1);
+        }
+      }
+      for (long producer : List.copyOf(open.keySet())) {
+        end(log, producer, false);
+      }
+      long before = log.sizeInBytes();
+      disk.mostUsableBytes = 8_500 << 10;
+      for (int round = 0; round < 3; round++) {
+        assertThatThrownBy(() -> compact(log, KEY_BYTES)).isInstanceOf(DiskFullException.class);
+      }
+      assertThat(log.sizeInBytes()).isBetween(6_000_000L, before - 1);
+      assertThat(committed(log, 6)).isEqualTo(expected);
     }
   }
 
