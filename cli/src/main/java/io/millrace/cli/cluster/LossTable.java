@@ -34,9 +34,19 @@ final class LossTable {
             .partitions()
             .forEach(
                 partition ->
-                    add(topic.name() + "-" + partition.partitionIndex(), node, partition.losses()));
+                    add(topic.name() + "-" + partition.partitionIndex(), node, losses(partition)));
       }
     }
+  }
+
+  /// The field `losses`, in which a repair in progress counts as a further range.
+  static String losses(DescribeLogDirsResponse.DescribeLogDirsPartition partition) {
+    String listed = partition.losses();
+    if (partition.underRepair() <= 0) {
+      return listed;
+    }
+    return (listed.isEmpty() || listed.startsWith("\n") ? "under repair" : "under repair, ")
+        + listed;
   }
 
   /// The damaged journals of a directory. Its field has no offsets in the first line.

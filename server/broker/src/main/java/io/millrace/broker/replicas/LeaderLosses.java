@@ -28,7 +28,7 @@ record LeaderLosses(Clock clock, PeerConnections peers) {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /// Leaves out the partitions whose leader has not responded.
+  /// Leaves out the partitions whose leader has not responded, or is still repairing damage.
   Map<TopicPartition, List<OffsetRange>> ask(ClusterImage image, List<TopicPartition> partitions)
       throws InterruptedException {
     Map<TopicPartition, List<OffsetRange>> lost = new TreeMap<>();
@@ -74,7 +74,7 @@ record LeaderLosses(Clock clock, PeerConnections peers) {
       DescribeLogDirsResponse.DescribeLogDirsTopic topic,
       Map<TopicPartition, List<OffsetRange>> lost) {
     for (var partition : topic.partitions()) {
-      if (!partition.isFutureKey()) {
+      if (!partition.isFutureKey() && partition.underRepair() <= 0) {
         lost.put(
             new TopicPartition(topic.name(), partition.partitionIndex()),
             LossReport.missingIn(partition.losses()));

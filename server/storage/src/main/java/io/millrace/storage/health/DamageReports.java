@@ -37,6 +37,10 @@ public final class DamageReports {
   @GuardedBy("lock")
   private boolean isWoken;
 
+  /// The report that is being processed.
+  @GuardedBy("lock")
+  private @Nullable Location taken;
+
   private final AtomicLong found = new AtomicLong();
 
   public DamageReports(Clock clock) {
@@ -74,6 +78,7 @@ public final class DamageReports {
   public @Nullable Location take(Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
+      taken = null;
       while (!isClosed && !clock.isPast(deadline)) {
         Deadline next = deadline;
         long now = clock.nanos();
@@ -81,6 +86,7 @@ public final class DamageReports {
           if (entry.getValue().hasPassed(now)) {
             Location due = entry.getKey();
             places.remove(due);
+            taken = due;
             return due;
           }
           next = next.earlier(entry.getValue());
@@ -115,6 +121,17 @@ public final class DamageReports {
 
   public long foundCount() {
     return found.get();
+  }
+
+  /// Whether a report for this partition is pending or being processed.
+  public boolean has(TopicPartition partition) {
+    lock.lock();
+    try {
+      return (taken != null && taken.partition().equals(partition))
+          || places.keySet().stream().anyMatch(each -> each.partition().equals(partition));
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Whether a report is pending.

@@ -116,7 +116,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
       if (isWanted.test(log.partition())) {
         byTopic
             .computeIfAbsent(log.partition().topic(), _ -> new ArrayList<>())
-            .add(partition(log).losses(withLosses ? losses(log) : "").build());
+            .add((withLosses ? withLosses(log) : partition(log)).build());
       }
     }
     for (PartitionLog copy : directory.futureLogs()) {
@@ -144,8 +144,14 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
         .partitionSize(log.sizeInBytes());
   }
 
-  private static String losses(PartitionLog log) throws IOException {
-    return LossReport.of(log).map(LossReport::toText).orElse("");
+  private static DescribeLogDirsResponse.DescribeLogDirsPartition.Builder withLosses(
+      PartitionLog log) throws IOException {
+    // Asked twice: a repair may end meanwhile, and the search for losses may find new damage.
+    boolean wasUnderRepair = log.home().damages().has(log.partition());
+    var described = partition(log).losses(LossReport.of(log).map(LossReport::toText).orElse(""));
+    return wasUnderRepair || log.home().damages().has(log.partition())
+        ? described.underRepair(1)
+        : described;
   }
 
   /// The offset lag of a future log.
