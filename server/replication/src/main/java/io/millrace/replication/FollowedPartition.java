@@ -20,6 +20,7 @@ import io.millrace.storage.log.Read;
 import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.producer.VerificationGuard;
+import io.millrace.storage.repair.StoreHoles;
 import io.millrace.storage.segment.EpochEndOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -369,7 +370,7 @@ public final class FollowedPartition implements HostedPartition {
     }
     boolean isAdmitted = isAdmitted(answer.records());
     if (isAdmitted) {
-      if (tryDropOutdated(answer.purgedOffset())) {
+      if (tryDropOutdated(answer.purgedOffset(), answer.lostRanges())) {
         return Progress.MOVED;
       }
       OptionalLong openFrom = gaps.truncationFor(answer);
@@ -435,7 +436,7 @@ public final class FollowedPartition implements HostedPartition {
   /// was copied from that log as it is now. Such a log is from a restored or returned disk, from an
   /// earlier assignment, or was truncated at damage. Returns whether it was emptied.
   @GuardedBy("lock")
-  private boolean tryDropOutdated(long purgedOffset) throws IOException {
+  private boolean tryDropOutdated(long purgedOffset, String lostRanges) throws IOException {
     Replica.Origin origin = new Replica.Origin(leader, purgedOffset);
     if (purgedOffset <= log.logEndOffset() || origin.equals(replica.origin())) {
       return false;
@@ -448,6 +449,7 @@ public final class FollowedPartition implements HostedPartition {
           log.logEndOffset(),
           leader,
           purgedOffset);
+      gaps.keepLastCopies(LostOffsets.parse(lostRanges));
       replica.resetTo(0);
     }
     log.reshaping().purged().raise(purgedOffset);
@@ -532,6 +534,7 @@ public final class FollowedPartition implements HostedPartition {
           ? Optional.of(Progress.RETRY)
           : Optional.empty();
     }
+    StoreHoles.keepLocalCopies(log, remote.endOffset());
     replica.resetTo(remote.endOffset(), producers);
     LOG.info(
         "The log of {} starts at offset {}: the store has the earlier records",
@@ -660,7 +663,8 @@ public final class FollowedPartition implements HostedPartition {
         "{} has committed records up to offset {}, but its leader, broker {} at leader epoch {},"
             + " does not have those from {} on, and no unclean election was recorded. This replica"
             + " keeps its records and stops following. Find out which records are right: to keep"
-            + " these, stop broker {}; to give them up, stop this broker and move the directory of"
+            + " these, stop broker {} and request an unclean election, which drops its later records;"
+            + " to give them up, stop this broker and move the directory of"
             + " {} out of its log directory",
         name(),
         replica.highWatermark(),

@@ -4,16 +4,20 @@ import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.segment.EndMarker;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps a lagging follower from carrying an open transaction across offsets that its leader has
 /// lost.
@@ -22,6 +26,8 @@ import java.util.Set;
 /// an offset that the follower has passed, or be left out because the leader has none of the
 /// records. So the follower copies such a transaction again.
 final class LeaderGaps {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderGaps.class);
+
   private final PartitionLog log;
 
   /// The records from here on were copied while catching up, and have the leader's gaps.
@@ -59,6 +65,21 @@ final class LeaderGaps {
     return remote != null && remote.endOffset() >= leader.logStartOffset()
         ? -1
         : leader.damage().lostBeforeStart();
+  }
+
+  /// Keeps the segments with offsets that only the leader has lost, before the log is emptied.
+  void keepLastCopies(List<OffsetRange> lostThere) throws IOException {
+    List<OffsetRange> wanted =
+        LostOffsets.without(lostThere, log.damage().lostOffsetsForFollower());
+    log.reshaping()
+        .keepSegmentsWith(wanted)
+        .ifPresent(
+            kept ->
+                LOG.warn(
+                    "The leader of {} has lost the offsets {}. This replica's segments with them are kept in {}. To restore them, see docs/durability.md#damaged-data",
+                    log.partition(),
+                    wanted,
+                    kept));
   }
 
   /// Returns where to truncate the log instead of appending a response. A replica that has all

@@ -453,9 +453,12 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       long purged = current.log().reshaping().purged().get();
       offsets = offsets.withPurged(position.fetchOffset() < purged ? purged : -1);
     }
-    if (!lost.isEmpty() && content.records instanceof LogSlice slice) {
-      offsets =
-          offsets.withGaps(LeaderGaps.within(lost, position.fetchOffset(), slice.endOffset()));
+    if (!lost.isEmpty()) {
+      // A follower that may have to copy everything again keeps what only it has.
+      long from = offsets.purged() < 0 ? position.fetchOffset() : 0;
+      long to =
+          content.records instanceof LogSlice slice ? slice.endOffset() : position.fetchOffset();
+      offsets = from < to ? offsets.withGaps(LeaderGaps.within(lost, from, to)) : offsets;
     }
     return new FetchedPartition(
         key,

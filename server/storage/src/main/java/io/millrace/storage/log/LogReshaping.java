@@ -6,6 +6,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.checkpoint.CompactedOffset;
 import io.millrace.storage.checkpoint.PurgedOffset;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.LogSegments;
@@ -103,6 +104,17 @@ public final class LogReshaping {
   /// Deletes the segments of a tiered partition that have outlived their local retention, and end
   /// at or below `bound`.
   public void deleteUploaded(LogConfig.Retention local, long bound, long nowMs) throws IOException {
+    deleteUploaded(local, bound, nowMs, _ -> {});
+  }
+
+  /// Runs before the segments below `end` are deleted. An exception keeps them.
+  public interface BeforeDeletion {
+    void run(long end) throws IOException;
+  }
+
+  /// The same, with a last look at the segments.
+  public void deleteUploaded(
+      LogConfig.Retention local, long bound, long nowMs, BeforeDeletion before) throws IOException {
     int planned;
     long start;
     lock.lock();
@@ -116,7 +128,9 @@ public final class LogReshaping {
       lock.unlock();
     }
     if (start > guarded.ask(state -> state.segments().first().baseOffset())) {
-      deleteBelow(start, startSnapshot.prepare(start), planned);
+      Optional<ByteBuffer> snapshot = startSnapshot.prepare(start);
+      before.run(start);
+      deleteBelow(start, snapshot, planned);
     }
   }
 
@@ -264,6 +278,28 @@ public final class LogReshaping {
       return below.isEmpty()
           ? Optional.empty()
           : Optional.of(home.truncated().keepWhole(partition, below));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// The same for the segments with offsets in `ranges`.
+  public Optional<Path> keepSegmentsWith(List<OffsetRange> ranges) throws IOException {
+    lock.lock();
+    try {
+      List<Segment> found =
+          guarded.write(LogState::segments).toList().stream()
+              .filter(
+                  segment ->
+                      ranges.stream()
+                          .anyMatch(
+                              each ->
+                                  segment.baseOffset() < each.to()
+                                      && each.from() < segment.nextOffset(segment.end())))
+              .toList();
+      return found.isEmpty()
+          ? Optional.empty()
+          : Optional.of(home.truncated().keepWhole(partition, found));
     } finally {
       lock.unlock();
     }

@@ -2,6 +2,7 @@ package io.millrace.storage.log;
 
 import io.millrace.host.Deadline;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.EndedTransaction;
@@ -25,6 +26,11 @@ public interface RemoteLog {
 
   /// The first offset of the transactions that are open at the end; -1 if there is none.
   long openFrom();
+
+  /// The offsets that a leader had lost before their upload.
+  default List<OffsetRange> holes() {
+    return List.of();
+  }
 
   /// The leader epoch of the record at `offset`, as far as that is known without a download; else
   /// -1.

@@ -128,7 +128,7 @@ final class RecoveredProducers {
       for (ActiveProducer each : states.active()) {
         if (each.transactionStartOffset() >= 0) {
           LOG.error(
-              "{} may have lost the marker of producer {}'s transaction from offset {} on, with offsets {}. Unless another replica has them, the transaction may count as committed or as aborted here, whatever its true outcome",
+              "{} may have lost the marker of producer {}'s transaction from offset {} on, with offsets {}. Until this replica has them again, the transaction may count as committed or as aborted here, whatever its true outcome",
               directory,
               each.producerId(),
               each.transactionStartOffset(),

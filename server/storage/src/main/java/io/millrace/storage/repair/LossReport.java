@@ -37,8 +37,16 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
       return Optional.empty();
     }
     Search search = new Search(log);
+    List<OffsetRange> holes = StoreHoles.of(log);
     for (OffsetRange range : lost.get()) {
       search.run(range);
+      for (OffsetRange hole : holes) {
+        long from = Math.max(log.firstOffset(), Math.max(range.from(), hole.from()));
+        long to = Math.min(log.logStartOffset(), Math.min(range.to(), hole.to()));
+        if (from < to) {
+          search.missing.add(new OffsetRange(from, to));
+        }
+      }
     }
     List<Path> setAside =
         disk.list(log.path()).stream()
@@ -48,6 +56,16 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
     return search.missing.isEmpty() && setAside.isEmpty()
         ? Optional.empty()
         : Optional.of(new LossReport(LostOffsets.merged(search.missing), setAside));
+  }
+
+  /// The offsets of a range for which the local log has records, or damage.
+  static List<OffsetRange> presentIn(PartitionLog log, OffsetRange range) throws IOException {
+    var local =
+        new OffsetRange(
+            Math.max(range.from(), log.logStartOffset()), Math.min(range.to(), log.logEndOffset()));
+    Search search = new Search(log);
+    search.run(local);
+    return LostOffsets.without(List.of(local), search.missing);
   }
 
   /// The report in the form of the field `losses` of DescribeLogDirs.

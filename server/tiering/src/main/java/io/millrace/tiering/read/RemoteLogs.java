@@ -12,6 +12,7 @@ import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
 import io.millrace.storage.log.RemoteLog;
@@ -95,6 +96,14 @@ public record RemoteLogs(
   }
 
   private record View(Source source, ArchivedLog log) implements RemoteLog {
+    @Override
+    public List<OffsetRange> holes() {
+      return log.archive().extents().stream()
+          .flatMap(extent -> extent.holes().stream())
+          .map(hole -> new OffsetRange(hole.fromOffset(), hole.toOffset()))
+          .toList();
+    }
+
     @Override
     public long startOffset() {
       return log.archive().start();

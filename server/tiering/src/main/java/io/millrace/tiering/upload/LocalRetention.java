@@ -6,6 +6,7 @@ import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
+import io.millrace.storage.repair.StoreHoles;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -67,13 +68,17 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
       // Only the local log can tell how a transaction ends that is still open in the store.
       long uploaded = remote.openFrom() < 0 ? remote.endOffset() : remote.openFrom();
       long bound = Math.min(Math.min(uploaded, heldFrom(log)), reliableEnd.applyAsLong(log));
-      log.reshaping()
-          .deleteUploaded(
-              policy.localRetention(log.config().retention()), bound, context.clock().wallMs());
+      delete(log, policy.localRetention(log.config().retention()), bound);
       if (log.damage().hadLostOffsets()) {
         deleteUpToGaps(log, bound);
       }
     }
+  }
+
+  private void delete(PartitionLog log, LogConfig.Retention local, long bound) throws IOException {
+    log.reshaping()
+        .deleteUploaded(
+            local, bound, context.clock().wallMs(), end -> StoreHoles.keepLocalCopies(log, end));
   }
 
   /// Readers get only the offsets below the local log from the store, and would skip a gap in it.
@@ -99,7 +104,7 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
       var keepNothing =
           new LogConfig.Retention(
               true, false, false, -1, 0, log.config().retention().fileDeleteDelayMs());
-      log.reshaping().deleteUploaded(keepNothing, end, context.clock().wallMs());
+      delete(log, keepNothing, end);
     }
     if (log.logStartOffset() > start) {
       LOG.warn(
@@ -112,9 +117,8 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
 
   /// Whether records were lost before their upload. An operator may yet restore them on the disk.
   private boolean hasHoleAt(PartitionLog log, OffsetRange lost) {
-    return context.archive().of(log.topicId(), log.partition().partition()).extents().stream()
-        .flatMap(extent -> extent.holes().stream())
-        .anyMatch(hole -> hole.fromOffset() < lost.to() && lost.from() < hole.toOffset());
+    return StoreHoles.of(log).stream()
+        .anyMatch(hole -> hole.from() < lost.to() && lost.from() < hole.to());
   }
 
   /// A truncation drops whole extents, and the local log has to replace them.
