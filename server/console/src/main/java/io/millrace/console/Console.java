@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Serves the console: static files, and their data under `/api/`.
@@ -27,6 +29,23 @@ public final class Console implements Pages {
   private static final List<String> LONG_LIVED =
       List.of("records", "page", "page-at", "newest", "copy", "redrive", "dead-letters");
 
+  /// The data for which a request holds a copy of all topics or groups.
+  private static final List<String> WIDE =
+      List.of(
+          "overview",
+          "attention",
+          "names",
+          "topics",
+          "groups",
+          "nodes",
+          "lacking",
+          "moves",
+          "consumers");
+
+  private static final int MAX_WIDE = 12;
+  private static final int WIDE_WAIT_SECONDS = 10;
+
+  private final Semaphore wideReads = new Semaphore(MAX_WIDE, true);
   private final Authenticator users;
   private final UserClients clients;
   private final Sessions sessions = new Sessions(System::nanoTime);
@@ -99,7 +118,7 @@ public final class Console implements Pages {
           Lines lines = new Lines(out);
           try (UserClients.Lease lease = clients.lease(user, request.sender().host())) {
             if (request.isReadOnly()) {
-              Data.read(name, lease, given, lines);
+              read(name, lease, given, lines);
             } else {
               Data.change(name, lease, given, body, lines);
               lines.add(new JsonLine().put("done", true));
@@ -111,6 +130,21 @@ public final class Console implements Pages {
     return LONG_LIVED.contains(name)
         ? HttpReply.longLived(LINES, content)
         : HttpReply.stream(LINES, content);
+  }
+
+  private void read(String name, UserClients.Lease lease, Parameters given, Lines lines)
+      throws IOException, InterruptedException {
+    boolean isWide = WIDE.contains(name);
+    if (isWide && !wideReads.tryAcquire(WIDE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+      throw new IOException(
+          "This node is busy with %d other pages of the whole cluster. Try again."
+              .formatted(MAX_WIDE));
+    }
+    try {
+      Data.read(name, lease, given, lines);
+    } finally {
+      wideReads.release(isWide ? 1 : 0);
+    }
   }
 
   /// The body is the user's name, a line feed and the password.
