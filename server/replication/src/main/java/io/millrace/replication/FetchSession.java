@@ -40,6 +40,10 @@ public final class FetchSession {
   /// The id that stands for "no session".
   public static final int NO_SESSION = 0;
 
+  /// A response takes no further partitions with so many aborted transactions. Unlike its records,
+  /// they stay in the heap until the client has read them.
+  private static final int MAX_ABORTED = 2_000;
+
   /// The heap used by one partition of a session, including its watchers but not its topic name.
   private static final int PARTITION_BYTES = 320;
 
@@ -459,13 +463,16 @@ public final class FetchSession {
     List<FetchedPartition> results = new ArrayList<>(ready.size());
     int bytes = 0;
     boolean urgent = false;
+    int aborted = 0;
     Deadline earliest = Deadline.NEVER;
     for (PartitionFetch fetch = ready.poll(); fetch != null; fetch = ready.poll()) {
       if (fetch.isIgnored()) {
         fetch.isReady = false;
         continue;
       }
-      FetchedPartition result = fetch.read(limits, limits.maxBytes() - bytes, bytes == 0);
+      int room = aborted < MAX_ABORTED ? limits.maxBytes() - bytes : 0;
+      FetchedPartition result = fetch.read(limits, room, bytes == 0);
+      aborted += result.aborted().size();
       earliest = earliest.earlier(fetch.release());
       bytes += fetch.countedBytes();
       urgent |= fetch.isUrgent(result) || result.isCut();
