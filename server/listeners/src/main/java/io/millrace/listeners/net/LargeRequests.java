@@ -3,6 +3,7 @@ package io.millrace.listeners.net;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.protocol.message.ApiKey;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
@@ -32,6 +33,7 @@ final class LargeRequests {
 
   private final Clock clock;
   private final long maxBytes;
+  private final @Nullable LargeRequests lists;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -45,6 +47,11 @@ final class LargeRequests {
 
   /// `heapBytes`: the size of the process's heap.
   LargeRequests(Clock clock, long heapBytes) {
+    this(clock, heapBytes, new LargeRequests(clock, heapBytes, null));
+  }
+
+  private LargeRequests(Clock clock, long heapBytes, @Nullable LargeRequests lists) {
+    this.lists = lists;
     this.clock = clock;
     this.maxBytes = Math.max(SMALL_BYTES, heapBytes / PART_OF_HEAP);
   }
@@ -52,6 +59,13 @@ final class LargeRequests {
   /// The heap that a single request may take, in bytes. Larger requests are invalid.
   long maxBytes() {
     return maxBytes;
+  }
+
+  /// The turns for an API. Lists of coordinators have their own, because they wait for commits.
+  LargeRequests forApi(ApiKey api) {
+    return lists != null && (api == ApiKey.LIST_GROUPS || api == ApiKey.LIST_TRANSACTIONS)
+        ? lists
+        : this;
   }
 
   /// Waits for a turn. Empty if none comes in time.

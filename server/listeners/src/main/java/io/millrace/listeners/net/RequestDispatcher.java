@@ -142,7 +142,7 @@ final class RequestDispatcher {
 
   /// Handles a request that takes much of the heap, while no other such request is handled.
   private boolean dispatchLarge(Request request) throws IOException, InterruptedException {
-    LargeRequests large = isOfNode(request) ? largeOfNodes : largeOfClients;
+    LargeRequests large = isOfNode(request) ? largeOfNodes : largeOfClients.forApi(request.api());
     Optional<LargeRequests.Turn> turn = large.begin();
     if (turn.isEmpty()) {
       LOG.info(
