@@ -130,9 +130,11 @@ final class Allowances {
       // After a pause of this process all clients look stalled, until their tasks have run.
       List<PeerSocket> suspects = holders.stream().filter(PeerSocket::isStalled).toList();
       clock.await(lock, freed, deadline.earlier(clock.deadlineIn(STALL_CHECK)));
-      suspects.stream()
-          .filter(each -> holders.contains(each) && each.isStalled())
-          .forEach(Allowances::evict);
+      for (PeerSocket each : suspects) {
+        if (holders.contains(each) && each.isStalled()) {
+          evict(each);
+        }
+      }
       return !clock.isPast(deadline);
     } finally {
       waitingBytes -= releases == before ? held : 0;

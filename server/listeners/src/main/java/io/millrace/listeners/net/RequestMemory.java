@@ -103,8 +103,17 @@ public final class RequestMemory {
 
   /// Returns null if the request is aborted, which a waiting one notices at the next [#wake].
   @Nullable ByteBuffer acquire(int size, BooleanSupplier isAborted) throws InterruptedException {
-    int bytes = capacityFor(size);
     lock.lock();
+    try {
+      return acquireInTurn(capacityFor(size), isAborted);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private @Nullable ByteBuffer acquireInTurn(int bytes, BooleanSupplier isAborted)
+      throws InterruptedException {
     long ticket = nextTicket++;
     try {
       while (!isAborted.getAsBoolean()) {
@@ -121,7 +130,6 @@ public final class RequestMemory {
       if (queue.remove(ticket) != null && queue.lowerKey(ticket) == null) {
         wake();
       }
-      lock.unlock();
     }
   }
 
