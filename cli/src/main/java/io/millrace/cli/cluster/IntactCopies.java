@@ -61,7 +61,7 @@ final class IntactCopies {
   void add(int broker, DescribeLogDirsResponse response) {
     for (var topic : response.results().stream().flatMap(each -> each.topics().stream()).toList()) {
       for (var partition : topic.partitions()) {
-        String ranges = LossTable.losses(partition).lines().findFirst().orElse("");
+        String ranges = LossTable.losses(broker, partition).lines().findFirst().orElse("");
         if (!partition.isFutureKey()) {
           missing
               .computeIfAbsent(

@@ -34,19 +34,22 @@ final class LossTable {
             .partitions()
             .forEach(
                 partition ->
-                    add(topic.name() + "-" + partition.partitionIndex(), node, losses(partition)));
+                    add(
+                        topic.name() + "-" + partition.partitionIndex(),
+                        node,
+                        losses(node, partition)));
       }
     }
   }
 
   /// The field `losses`, in which a repair in progress counts as a further range.
-  static String losses(DescribeLogDirsResponse.DescribeLogDirsPartition partition) {
+  static String losses(int node, DescribeLogDirsResponse.DescribeLogDirsPartition partition) {
     String listed = partition.losses();
     if (partition.underRepair() <= 0) {
       return listed;
     }
-    return (listed.isEmpty() || listed.startsWith("\n") ? "under repair" : "under repair, ")
-        + listed;
+    boolean hasRanges = !listed.isEmpty() && !listed.startsWith("\n");
+    return "under repair on node " + node + (hasRanges ? ", " : "") + listed;
   }
 
   /// The damaged journals of a directory. Its field has no offsets in the first line.

@@ -58,7 +58,7 @@ final class ReplicasPart implements Part {
   private final ImageListener placement;
 
   private final UnopenedReview unopened;
-  private final DataChecks checks;
+  private final ImageListener checks;
   private final ControllerIsrChanges isrChanges;
   private final Replication replication;
   private final DirectoryAssignments assignments;
@@ -111,10 +111,11 @@ final class ReplicasPart implements Part {
     unopened = new UnopenedReview(host, local, controller.runtime()::announceAgain);
     placement = base.onceCurrent(local);
     checks =
-        new DataChecks(
-            node.directories(),
-            node.settings(),
-            new PeerRecords(host.clock(), node.id(), metadata, peers, assignments));
+        base.onceCurrent(
+            new DataChecks(
+                node.directories(),
+                node.settings(),
+                new PeerRecords(host.clock(), node.id(), metadata, peers, assignments)));
     metrics = new ReplicaMetrics(node.id(), partitions, node.directories(), metadata, host.clock());
     PartitionLocator locator = base.locator();
     sessions =

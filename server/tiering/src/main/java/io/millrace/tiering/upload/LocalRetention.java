@@ -1,5 +1,6 @@
 package io.millrace.tiering.upload;
 
+import io.millrace.host.DiskFullException;
 import io.millrace.replication.HostedPartition;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.OffsetRange;
@@ -76,9 +77,21 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
   }
 
   private void delete(PartitionLog log, LogConfig.Retention local, long bound) throws IOException {
-    log.reshaping()
-        .deleteUploaded(
-            local, bound, context.clock().wallMs(), end -> StoreHoles.keepLocalCopies(log, end));
+    long nowMs = context.clock().wallMs();
+    try {
+      log.reshaping()
+          .deleteUploaded(local, bound, nowMs, end -> StoreHoles.keepLocalCopies(log, end));
+    } catch (DiskFullException e) {
+      // The segments before the first hole need no copy, and make room for one.
+      long firstHole =
+          StoreHoles.of(log).stream()
+              .filter(hole -> hole.to() > log.logStartOffset())
+              .mapToLong(OffsetRange::from)
+              .min()
+              .orElseThrow(() -> e);
+      log.reshaping().deleteUploaded(local, Math.min(bound, firstHole), nowMs);
+      throw e;
+    }
   }
 
   /// Readers get only the offsets below the local log from the store, and would skip a gap in it.
