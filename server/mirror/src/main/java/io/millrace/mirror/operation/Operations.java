@@ -15,6 +15,7 @@ import io.millrace.protocol.message.AlterMirrorRequest;
 import io.millrace.protocol.message.AlterMirrorResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +28,9 @@ public final class Operations {
 
   /// More than one, so that a failover need not wait for a command that waits for the source.
   private static final int MAX_RUNNING = 4;
+
+  /// Long enough for an election.
+  private static final Duration CONTROLLER_TIMEOUT = Duration.ofSeconds(10);
 
   private final MirrorServices services;
   private final AtomicInteger running = new AtomicInteger();
@@ -43,7 +47,9 @@ public final class Operations {
         throw new Refusal(
             "this broker is busy with %d other mirror commands. Wait for them", MAX_RUNNING);
       }
-      if (!new LatestMetadata(services.broker().controller()).await()) {
+      var controller = services.broker().controller();
+      if (!new LatestMetadata(controller)
+          .await(controller.clock().deadlineIn(CONTROLLER_TIMEOUT))) {
         throw new IOException("this broker cannot reach the controller");
       }
       run(operation);
