@@ -170,7 +170,8 @@ final class RunningEngine {
         DivisionInfo info = division.getInfo();
         if (info.isAlive()
             && info.isCandidate()
-            && (election == null || !((Thread) field(election, "daemon")).isAlive())) {
+            && election != null // A node that is no voter has none.
+            && !((Thread) field(election, "daemon")).isAlive()) {
           LOG.warn("This node's election in the metadata quorum has failed. Retrying");
           toFollower.invoke(division, info.getCurrentTerm(), false, "a failed election");
         }
