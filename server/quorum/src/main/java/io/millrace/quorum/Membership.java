@@ -235,7 +235,7 @@ final class Membership {
       Voter other = Peers.decode(voterElsewhere);
       engine.fail(
           new MetadataLogException(
-              "This node was replaced: voter %d runs at %s:%d now. Do not start it again. To add it as a new node, give it empty data directories, a node.id of its own, and controller.quorum.bootstrap.servers instead of controller.quorum.voters"
+              "This node was replaced: voter %d runs at %s:%d now. Do not start it again, and keep its directories if they have the only replicas of partitions. To add it as a new node, give it empty data directories, a node.id of its own, and controller.quorum.bootstrap.servers instead of controller.quorum.voters"
                   .formatted(other.nodeId(), other.host(), other.port())));
     }
   }

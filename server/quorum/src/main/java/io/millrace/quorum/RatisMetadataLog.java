@@ -499,7 +499,7 @@ public final class RatisMetadataLog implements MetadataLog {
   public ByteBuffer answer(ByteBuffer message) throws IOException, InterruptedException {
     QuorumRpc current = rpc;
     return switch (RpcMessage.kind(message)) {
-      case RpcMessage.PING -> RpcMessage.answer(ByteBuffer.allocate(0));
+      case RpcMessage.PING -> RpcMessage.pong(shadow.committedIndex() < 0);
       case RpcMessage.EXCHANGE_MARKS ->
           founders.answer(RpcMessage.content(message), settings.voters());
       case RpcMessage.PROGRESS ->
@@ -578,6 +578,12 @@ public final class RatisMetadataLog implements MetadataLog {
       public void addVoter(Voter voter, Deadline deadline)
           throws CommandFailedException, InterruptedException {
         started().addVoter(voter, deadline);
+      }
+
+      @Override
+      public boolean askIfEmpty(Voter voter, Deadline deadline)
+          throws CommandFailedException, InterruptedException {
+        return started().askIfEmpty(voter, deadline);
       }
 
       @Override

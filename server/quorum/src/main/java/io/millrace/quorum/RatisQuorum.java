@@ -9,6 +9,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.quorum.Reconfigurations.Nodes;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -206,7 +207,7 @@ final class RatisQuorum implements Quorum {
   @Override
   public void addVoter(Voter voter, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    awaitResponse(voter, deadline);
+    var _ = awaitResponse(voter, deadline);
     beginChanging(deadline);
     try {
       add(voter, deadline);
@@ -215,15 +216,21 @@ final class RatisQuorum implements Quorum {
     }
   }
 
+  @Override
+  public boolean askIfEmpty(Voter voter, Deadline deadline)
+      throws CommandFailedException, InterruptedException {
+    return RpcMessage.isPongOfEmptyNode(awaitResponse(voter, deadline));
+  }
+
   /// Waits until the node responds at the given address. An attempt to add it elsewhere would keep
   /// it from being an observer, and so from getting metadata, until the attempt has failed.
-  private void awaitResponse(Voter voter, Deadline deadline)
+  private ByteBuffer awaitResponse(Voter voter, Deadline deadline)
       throws CommandFailedException, InterruptedException {
     while (true) {
       checkIsNew(voter);
       try {
-        transport.call(voter, RpcMessage.ping(), deadline.earlier(clock.deadlineIn(PING_TIMEOUT)));
-        return;
+        return transport.call(
+            voter, RpcMessage.ping(), deadline.earlier(clock.deadlineIn(PING_TIMEOUT)));
       } catch (IOException e) {
         clock.sleep(QuorumRpc.RETRY_PAUSE);
         if (clock.isPast(deadline)) {

@@ -60,6 +60,15 @@ final class RpcMessage {
     return of(PING, ByteBuffer.allocate(0));
   }
 
+  /// The response to a ping. It has a byte if the node has no metadata yet.
+  static ByteBuffer pong(boolean isEmpty) {
+    return answer(ByteBuffer.allocate(isEmpty ? 1 : 0));
+  }
+
+  static boolean isPongOfEmptyNode(ByteBuffer response) {
+    return kind(response) == ANSWER && response.remaining() > pong(false).remaining();
+  }
+
   static ByteBuffer redirect(ByteBuffer leader) {
     return of(REDIRECT, leader);
   }

@@ -39,6 +39,20 @@ final class FormerVoterTest {
   }
 
   @Test
+  void itDiffersFromANodeWithANewDirectory() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      Quorum leader = startWithObserver(quorum);
+      quorum.start(3, List.of());
+
+      assertThat(leader.askIfEmpty(TestQuorum.voter(3), Deadline.NEVER)).isTrue();
+      // A node stores its progress in the background.
+      while (leader.askIfEmpty(SECOND, Deadline.NEVER)) {
+        Thread.sleep(10);
+      }
+    }
+  }
+
+  @Test
   void itHasAnotherAddress() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
       var _ = startWithObserver(quorum);

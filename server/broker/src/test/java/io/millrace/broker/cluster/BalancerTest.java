@@ -151,6 +151,8 @@ final class BalancerTest {
       test.await(
           () -> test.replicasOn(4) == 0 && test.cluster.image().broker(4).orElseThrow().fenced());
       test.order(operations -> operations.setMode(4, BrokerMode.REMOVED));
+      assertThat(test.tryOrder(operations -> operations.addVoter(4, new Net.Endpoint("new", 9093))))
+          .contains("Node 4 is being removed");
       test.order(operations -> operations.unregister(4));
 
       test.cluster.node(4).restart();

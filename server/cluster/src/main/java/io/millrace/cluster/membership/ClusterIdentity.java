@@ -140,7 +140,7 @@ public final class ClusterIdentity {
         if (!rejoins
             && response.voters().stream().anyMatch(each -> each.nodeId() == config.node().id())) {
           throw new IOException(
-              "node %d votes in the metadata quorum, says %s:%d, but %s is empty: what it held is lost. Start it with controller.quorum.auto.join.enable=true. Or remove it with millrace cluster remove-voter, start it again, and add it with millrace cluster add-voter"
+              "node %d votes in the metadata quorum, says %s:%d, but %s is empty: what it held is lost. Start it with controller.quorum.auto.join.enable=true. Or remove it with millrace cluster remove-voter, start it again, and add it with millrace cluster add-voter. If that voter is another machine that still runs, give this one a node.id of its own instead"
                   .formatted(
                       config.node().id(),
                       controller.host(),

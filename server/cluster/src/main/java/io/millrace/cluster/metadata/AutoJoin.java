@@ -2,6 +2,7 @@ package io.millrace.cluster.metadata;
 
 import io.millrace.config.BrokerConfig;
 import io.millrace.connection.ConnectionPool;
+import io.millrace.connection.ExpectedNode;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.host.Tasks;
@@ -11,6 +12,8 @@ import io.millrace.protocol.message.AddRaftVoterRequest;
 import io.millrace.protocol.message.AddRaftVoterResponse;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.FollowMetadataRequest;
+import io.millrace.protocol.message.FollowMetadataResponse;
 import io.millrace.protocol.message.RemoveRaftVoterRequest;
 import io.millrace.protocol.message.RemoveRaftVoterResponse;
 import io.millrace.quorum.Joining;
@@ -19,7 +22,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class AutoJoin implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(AutoJoin.class);
   private static final Duration ATTEMPT = Duration.ofSeconds(10);
+  private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final int ATTEMPTS_PER_WARNING = 20;
 
@@ -51,9 +60,23 @@ public final class AutoJoin implements Closeable {
   }
 
   /// Takes this node out of the voters, if it is one. Returns whether a leader has confirmed that
-  /// it is none now.
-  boolean tryLeave(String clusterId) {
+  /// it is none now. Throws if the voter with this id is another node that runs.
+  boolean tryLeave(String clusterId) throws IOException {
     int id = config.node().id();
+    Map<Integer, Net.Endpoint> voters = findVoters();
+    if (voters.isEmpty()) {
+      return false;
+    }
+    Net.Endpoint namesake = voters.get(id);
+    if (namesake != null) {
+      // This node does not respond yet, so the address may even be the one in its own settings.
+      network.expect(namesake, new ExpectedNode(null, id));
+      if (ask(namesake).filter(each -> each.clusterId().equals(clusterId)).isPresent()) {
+        throw new IOException(
+            "voter %d is running at %s. Give this node a node.id of its own, and empty its data directory"
+                .formatted(id, namesake));
+      }
+    }
     RemoveRaftVoterRequest request =
         RemoveRaftVoterRequest.builder().clusterId(clusterId).voterId(id).build();
     ErrorCode outcome =
@@ -112,14 +135,55 @@ public final class AutoJoin implements Closeable {
     }
   }
 
+  /// The voters by id, according to the first controller that knows a leader.
+  private Map<Integer, Net.Endpoint> findVoters() {
+    Map<Integer, Net.Endpoint> voters = new TreeMap<>();
+    for (Net.Endpoint controller : config.quorum().bootstrap()) {
+      FollowMetadataResponse response = isOwn(controller) ? null : ask(controller).orElse(null);
+      if (response != null && response.leaderId() >= 0) {
+        response
+            .voters()
+            .forEach(each -> voters.put(each.nodeId(), new Net.Endpoint(each.host(), each.port())));
+        break;
+      }
+    }
+    return voters;
+  }
+
+  private Optional<FollowMetadataResponse> ask(Net.Endpoint controller) {
+    var request = FollowMetadataRequest.builder().clusterId(null).offset(Long.MAX_VALUE).build();
+    try {
+      return Optional.of(
+          (FollowMetadataResponse)
+              network.call(
+                  controller,
+                  ApiKey.FOLLOW_METADATA,
+                  (short) 0,
+                  request,
+                  host.clock().deadlineIn(QUESTION_TIMEOUT)));
+    } catch (IOException e) {
+      LOG.debug("{} did not describe its quorum: {}", controller, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private boolean isOwn(Net.Endpoint controller) {
+    Quorum.Voter self = config.quorum().self().orElseThrow();
+    return controller.equals(new Net.Endpoint(self.host(), self.port()));
+  }
+
   /// Asks the other controllers in turn. Returns the first success, which is no error or
   /// `harmless`; otherwise the most telling error.
   private ErrorCode askLeader(
       ApiKey api, ApiMessage request, ToIntFunction<ApiMessage> errorCode, ErrorCode harmless) {
-    Quorum.Voter self = config.quorum().self().orElseThrow();
+    // The leader need not be among the bootstrap servers.
+    Map<Integer, Net.Endpoint> voters = findVoters();
+    voters.remove(config.node().id());
+    Set<Net.Endpoint> controllers = new LinkedHashSet<>(config.quorum().bootstrap());
+    controllers.addAll(voters.values());
     ErrorCode telling = ErrorCode.NOT_CONTROLLER;
-    for (Net.Endpoint controller : config.quorum().bootstrap()) {
-      if (controller.equals(new Net.Endpoint(self.host(), self.port()))) {
+    for (Net.Endpoint controller : controllers) {
+      if (isOwn(controller)) {
         continue;
       }
       try {

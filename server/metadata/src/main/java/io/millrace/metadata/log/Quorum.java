@@ -25,6 +25,13 @@ public interface Quorum {
   /// `UNSUPPORTED_VERSION` if the quorum cannot be changed, or `REQUEST_TIMED_OUT`.
   void addVoter(Voter voter, Deadline deadline) throws CommandFailedException, InterruptedException;
 
+  /// Waits until a node that is to be added responds. Returns whether it has said that it has no
+  /// metadata yet. Throws like [#addVoter].
+  default boolean askIfEmpty(Voter voter, Deadline deadline)
+      throws CommandFailedException, InterruptedException {
+    return false;
+  }
+
   /// Removes a voter (KIP-853). Only the leader can do that, and it may remove itself. The removed
   /// node becomes an observer. Removing an observer makes the quorum forget it.
   ///

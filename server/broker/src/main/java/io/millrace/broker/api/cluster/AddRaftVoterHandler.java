@@ -12,6 +12,7 @@ import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AddRaftVoterRequest;
 import io.millrace.protocol.message.AddRaftVoterResponse;
@@ -103,6 +104,12 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
   private ApiMessage add(Quorum.Voter voter, Deadline deadline) throws InterruptedException {
     try {
       awaitFreeId(voter.nodeId(), deadline.earlier(clock.deadlineIn(FENCING_WAIT)));
+      refuseRemoved(voter.nodeId());
+      if (quorum.askIfEmpty(voter, deadline)) {
+        awaitFencing(voter, deadline.earlier(clock.deadlineIn(FENCING_WAIT)));
+      }
+      // The node may have taken long to start.
+      refuseRemoved(voter.nodeId());
       quorum.addVoter(voter, deadline);
       return response(Outcome.DONE);
     } catch (CommandFailedException e) {
@@ -128,9 +135,42 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
     }
   }
 
+  /// The node would exit once it had the metadata, and the quorum would miss its vote.
+  private void refuseRemoved(int id) throws CommandFailedException {
+    if (metadata
+        .committed()
+        .broker(id)
+        .filter(each -> each.mode() == BrokerMode.REMOVED)
+        .isPresent()) {
+      throw new CommandFailedException(
+          ErrorCode.INVALID_VOTER_KEY,
+          "Node %d is being removed. Finish that with 'millrace cluster remove %d' first"
+              .formatted(id, id));
+    }
+  }
+
+  /// A node without metadata cannot be the running broker of its id, whatever addresses they have.
+  /// That broker would lose its place in the quorum, and so its metadata.
+  private void awaitFencing(Quorum.Voter voter, Deadline deadline)
+      throws CommandFailedException, InterruptedException {
+    int id = voter.nodeId();
+    ClusterImage now = metadata.committed();
+    if (isRunning(now, id)
+        && !metadata.awaitInForce(
+            image -> image.offset() > now.offset() && !isRunning(image, id), deadline)) {
+      throw new CommandFailedException(
+          ErrorCode.INVALID_VOTER_KEY,
+          "Node %d is a running broker, but the node at %s:%d has a new directory. Give that one a node.id of its own"
+              .formatted(id, voter.host(), voter.port()));
+    }
+  }
+
+  private static boolean isRunning(ClusterImage image, int id) {
+    return image.broker(id).filter(broker -> !broker.fenced()).isPresent();
+  }
+
   private static boolean isOnlyABroker(ClusterImage image, int id) {
-    return image.broker(id).filter(broker -> !broker.fenced()).isPresent()
-        && !image.nodes().controllers().containsKey(id);
+    return isRunning(image, id) && !image.nodes().controllers().containsKey(id);
   }
 
   private boolean isInQuorum(int id) {
