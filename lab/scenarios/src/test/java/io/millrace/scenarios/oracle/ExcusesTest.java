@@ -638,6 +638,19 @@ final class ExcusesTest {
   }
 
   @Test
+  void earlierRecordsWithoutAResponseDoNotFillTheRetention() {
+    SmallHistory history = new SmallHistory();
+    LongStream.range(0, 40).forEach(each -> history.sendWithoutResponse("u" + each));
+    history.write("a");
+    history.ledger.settle(List.of(history.without()));
+    history.write("b", "c");
+    history.set("retention.bytes", "10000");
+
+    assertThatThrownBy(() -> history.ledger.settle(List.of(history.without(0, 1, 2))))
+        .isInstanceOf(AssertionError.class);
+  }
+
+  @Test
   void aMirrorHaltsOnlyWithACause() {
     SmallHistory history = newHistory();
     Runnable check =

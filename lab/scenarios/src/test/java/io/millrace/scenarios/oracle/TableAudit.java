@@ -70,6 +70,14 @@ public final class TableAudit {
     rows.keySet().forEach(entry -> source.checkCommitted(NAME, entry));
   }
 
+  /// The topic's audit judges a record that has left the topic. Its excuse then covers the row too.
+  private void countMissed(Entry entry) {
+    Optional<Excuse> excuse = topic.knownExcuse(entry);
+    if (excuse.isPresent()) {
+      ledger.excuses().require(NAME, entry.id, excuse, () -> entry + " has no row");
+    }
+  }
+
   /// Compares the rows of [#checkRows] with the topic, which the table has caught up with.
   public void checkComplete(TopicAudit source) {
     checkCommitted(source);
@@ -99,6 +107,11 @@ public final class TableAudit {
       }
     }
     List<Long> ends = source.contents.ends();
+    for (int partition = 0; partition < ends.size(); partition++) {
+      topic.due(partition, 0, ends.get(partition)).stream()
+          .filter(entry -> !source.present.contains(entry) && !rows.containsKey(entry))
+          .forEach(this::countMissed);
+    }
     rows.forEach(
         (entry, row) -> {
           if (entry.topic == topic && entry.offset >= 0 && row.offset != entry.offset) {

@@ -226,14 +226,14 @@ public final class TopicLedger {
             each ->
                 each != entry
                     && each.partition == entry.partition
-                    && (each.offset < 0 || each.offset > entry.knownOffset()));
+                    && (each.offset < 0 || each.offset > entry.knownOffset()))
+        // A record without a response is settled by the next audit at the latest.
+        .filter(each -> each.offset >= 0 || entry.id < each.firstIdAfterMarker);
   }
 
   /// The records that may have replaced one.
   Stream<Entry> successors(Entry entry) {
     return later(entry)
-        // A record without a response is settled by the next audit at the latest.
-        .filter(each -> each.offset >= 0 || entry.id < each.firstIdAfterMarker)
         .filter(each -> each.key.equals(entry.key) && (!each.isAborted || mayHaveLostMarker(each)));
   }
 
