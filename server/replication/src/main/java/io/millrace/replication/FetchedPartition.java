@@ -39,6 +39,7 @@ public record FetchedPartition(
   /// @param purged for a follower that fetches below it, the log's [PurgedOffset]; otherwise -1
   /// @param gaps for a lagging follower, the lost offsets among the records
   /// @param needsFlush for a follower, whether the leader's log is in mode `fsync`
+  /// @param producers for a follower below the log start offset, see [EarlierProducers]
   public record Offsets(
       long highWatermark,
       long lastStable,
@@ -46,29 +47,33 @@ public record FetchedPartition(
       long lost,
       long purged,
       List<OffsetRange> gaps,
-      boolean needsFlush) {
+      boolean needsFlush,
+      String producers) {
     static final Offsets UNKNOWN = new Offsets(-1, -1, -1);
 
     public Offsets(long highWatermark, long lastStable, long logStart) {
-      this(highWatermark, lastStable, logStart, -1, -1, List.of(), false);
+      this(highWatermark, lastStable, logStart, -1, -1, List.of(), false, "");
     }
 
     Offsets withLost(long offset) {
       return offset == lost
           ? this
-          : new Offsets(highWatermark, lastStable, logStart, offset, purged, gaps, needsFlush);
+          : new Offsets(
+              highWatermark, lastStable, logStart, offset, purged, gaps, needsFlush, producers);
     }
 
     Offsets withPurged(long offset) {
       return offset == purged
           ? this
-          : new Offsets(highWatermark, lastStable, logStart, lost, offset, gaps, needsFlush);
+          : new Offsets(
+              highWatermark, lastStable, logStart, lost, offset, gaps, needsFlush, producers);
     }
 
     Offsets withGaps(List<OffsetRange> ranges) {
       return ranges.equals(gaps)
           ? this
-          : new Offsets(highWatermark, lastStable, logStart, lost, purged, ranges, needsFlush);
+          : new Offsets(
+              highWatermark, lastStable, logStart, lost, purged, ranges, needsFlush, producers);
     }
 
     /// Returns the current offsets of a partition, as this object if they are the same. The last
@@ -85,7 +90,7 @@ public record FetchedPartition(
               && start == logStart
               && flushes == needsFlush
           ? withLost(-1).withPurged(-1).withGaps(List.of())
-          : new Offsets(committed, stable, start, -1, -1, List.of(), flushes);
+          : new Offsets(committed, stable, start, -1, -1, List.of(), flushes, "");
     }
   }
 
@@ -124,11 +129,12 @@ public record FetchedPartition(
         preferredReadReplica);
   }
 
-  FetchedPartition withLost(long offset) {
+  /// Adds what a follower needs to restart its log.
+  FetchedPartition withStart(long lost, String producers) {
     return new FetchedPartition(
         key,
         error,
-        offsets.withLost(offset),
+        new Offsets(-1, -1, offsets.logStart, lost, -1, List.of(), false, producers),
         divergingEpoch,
         records,
         isCut,

@@ -341,7 +341,7 @@ public final class FollowedPartition implements HostedPartition {
     ErrorCode error = ErrorCode.forCode(answer.errorCode());
     if (error == ErrorCode.OFFSET_OUT_OF_RANGE) {
       keepWhatLeaderLost(answer);
-      Progress progress = reset(answer.logStartOffset());
+      Progress progress = reset(answer.logStartOffset(), answer.earlierProducers());
       noteLost(); // A reset forgets all losses.
       return progress;
     }
@@ -679,7 +679,7 @@ public final class FollowedPartition implements HostedPartition {
   /// Restarts the log at the leader's log start offset, because the leader has deleted everything
   /// that this replica has.
   @GuardedBy("lock")
-  private Progress reset(long leaderStart) throws IOException {
+  private Progress reset(long leaderStart, String producers) throws IOException {
     if (isMirrored()
         && leaderStart >= 0
         && leaderStart < log.logEndOffset()
@@ -699,7 +699,7 @@ public final class FollowedPartition implements HostedPartition {
         leaderStart,
         log.logEndOffset(),
         leader);
-    replica.resetTo(leaderStart);
+    replica.resetTo(leaderStart, EarlierProducers.decode(log, producers));
     return Progress.MOVED;
   }
 }

@@ -215,7 +215,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     int limit = Math.min(maxBytes, position.maxBytes());
     try {
       return session.reader().isReplica() && current instanceof LedPartition led
-          ? readAsReplica(led, limits, limit, atLeastOneBatch)
+          ? readAsReplica(led, limits, limit, maxBytes, atLeastOneBatch)
           : readAsConsumer(current, limits, limit, atLeastOneBatch);
     } catch (OffsetOutOfRangeException e) {
       // The log start offset has moved past this offset since it was checked.
@@ -294,8 +294,10 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
   /// Reads for a follower. Its fetch offset reports its progress, unless its log diverges from this
   /// one. A replica with a later epoch than this leader may be the leader by now, with different
   /// records.
+  ///
+  /// @param room the bytes that are left in the whole response
   private FetchedPartition readAsReplica(
-      LedPartition led, FetchLimits limits, int maxBytes, boolean atLeastOneBatch)
+      LedPartition led, FetchLimits limits, int maxBytes, int room, boolean atLeastOneBatch)
       throws IOException {
     Optional<EpochEndOffset> divergence = divergence(led);
     if (divergence.isPresent() && divergence.get().endOffset() < 0 && led.isSurelyLed()) {
@@ -307,7 +309,13 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     }
     if (divergence.isEmpty()) {
       if (isOutOfRange(led)) {
-        return outOfRange(led).withLost(LeaderGaps.lostBeforeStart(led.log()));
+        FetchedPartition result = outOfRange(led);
+        String producers =
+            result.error() == ErrorCode.OFFSET_OUT_OF_RANGE
+                ? EarlierProducers.encode(led.log(), result.offsets().logStart(), room)
+                : "";
+        countedBytes = producers.length();
+        return result.withStart(LeaderGaps.lostBeforeStart(led.log()), producers);
       }
       ErrorCode error = isUnreported ? report(led) : ErrorCode.NONE;
       if (error != ErrorCode.NONE) {

@@ -161,6 +161,12 @@ public final class LogReshaping {
     return startSnapshot.producersAt(offset);
   }
 
+  /// Returns a snapshot of the most recent producers that have no open transaction, and no batch
+  /// from `offset` on; empty if there are none. Does not use the disk.
+  public Optional<ByteBuffer> producersBelow(long offset, int maxCount) {
+    return startSnapshot.producersBelow(offset, maxCount);
+  }
+
   /// Like [#producersAt], even if all producers have expired since.
   public ProducerStates replayProducersTo(long offset) throws IOException {
     return startSnapshot.replayTo(offset);

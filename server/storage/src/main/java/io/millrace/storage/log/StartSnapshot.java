@@ -7,6 +7,7 @@ import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.producer.ProducerReplay;
 import io.millrace.storage.producer.ProducerSnapshot;
+import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.Segment;
@@ -31,6 +32,20 @@ record StartSnapshot(LogHome home, Path path, GuardedState guarded) {
     }
     ProducerStates states = replayTo(offset);
     return states.isEmpty() ? Optional.empty() : Optional.of(ProducerSnapshot.encode(states));
+  }
+
+  /// See [LogReshaping#producersBelow].
+  Optional<ByteBuffer> producersBelow(long offset, int maxCount) {
+    return guarded.ask(
+        state -> {
+          List<ProducerState> all =
+              state.producers().all().stream()
+                  .filter(each -> each.batchCount() > 0 && each.currentTransactionFirstOffset() < 0)
+                  .filter(each -> each.lastOffsetAt(each.slot(each.batchCount() - 1)) < offset)
+                  .toList();
+          List<ProducerState> recent = all.subList(Math.max(0, all.size() - maxCount), all.size());
+          return recent.isEmpty() ? Optional.empty() : Optional.of(ProducerSnapshot.encode(recent));
+        });
   }
 
   ProducerStates replayTo(long offset) throws IOException {

@@ -338,6 +338,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
             .logStartOffset(fetched.offsets().logStart())
             .lostOffset(fetched.offsets().lost())
             .purgedOffset(fetched.offsets().purged())
+            .earlierProducers(fetched.offsets().producers())
             .needsFlush(fetched.offsets().needsFlush() ? 1 : -1)
             .preferredReadReplica(fetched.preferredReadReplica())
             .records(fetched.records());
