@@ -51,6 +51,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private static final Duration HAND_OVER_TIME = Duration.ofMillis(500);
 
   private final Host host;
+  private final long incarnation;
   private final QuorumSettings settings;
   private final Addresses addresses;
   private final QuorumTransport transport;
@@ -85,6 +86,7 @@ public final class RatisMetadataLog implements MetadataLog {
       Founders founders,
       WitnessFile witnessFile) {
     this.host = host;
+    this.incarnation = host.entropy().nextLong();
     this.settings = settings;
     this.addresses = new Addresses(settings);
     this.transport = new MovedVoters(transport, this::withCurrentAddress);
@@ -499,7 +501,7 @@ public final class RatisMetadataLog implements MetadataLog {
   public ByteBuffer answer(ByteBuffer message) throws IOException, InterruptedException {
     QuorumRpc current = rpc;
     return switch (RpcMessage.kind(message)) {
-      case RpcMessage.PING -> RpcMessage.pong(shadow.committedIndex() < 0);
+      case RpcMessage.PING -> new Pong(shadow.committedIndex() < 0, incarnation).encode();
       case RpcMessage.EXCHANGE_MARKS ->
           founders.answer(RpcMessage.content(message), settings.voters());
       case RpcMessage.PROGRESS ->
@@ -584,6 +586,12 @@ public final class RatisMetadataLog implements MetadataLog {
       public boolean askIfEmpty(Voter voter, Deadline deadline)
           throws CommandFailedException, InterruptedException {
         return started().askIfEmpty(voter, deadline);
+      }
+
+      @Override
+      public boolean isAdding(int nodeId) {
+        RatisQuorum current = quorum;
+        return current != null && current.isAdding(nodeId);
       }
 
       @Override

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -63,6 +64,8 @@ final class RatisQuorum implements Quorum {
 
   /// When each lagging follower was last caught up, in wall-clock milliseconds.
   private final ConcurrentMap<RaftPeerId, Long> caughtUpMs = new ConcurrentHashMap<>();
+
+  private final List<Voter> adding = new CopyOnWriteArrayList<>();
 
   /// Held from the first to the last step of a change.
   private final ReentrantLock changing = new ReentrantLock();
@@ -207,19 +210,51 @@ final class RatisQuorum implements Quorum {
   @Override
   public void addVoter(Voter voter, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    var _ = awaitResponse(voter, deadline);
-    beginChanging(deadline);
+    adding.add(voter);
     try {
-      add(voter, deadline);
+      refuseNamesake(voter, Pong.decode(awaitResponse(voter, deadline)));
+      beginChanging(deadline);
+      try {
+        add(voter, deadline);
+      } finally {
+        changing.unlock();
+      }
     } finally {
-      changing.unlock();
+      adding.remove(voter);
+    }
+  }
+
+  @Override
+  public boolean isAdding(int nodeId) {
+    return adding.stream().anyMatch(each -> each.nodeId() == nodeId);
+  }
+
+  /// A running observer would lose its place to another process with its id.
+  private void refuseNamesake(Voter voter, Optional<Pong> candidate)
+      throws CommandFailedException, InterruptedException {
+    Voter known =
+        find(changes.nodesAsLeader().observers(), voter.nodeId(), voter.directoryId()).orElse(null);
+    if (known == null || Addresses.isAt(known, voter)) {
+      return;
+    }
+    try {
+      Optional<Pong> observer =
+          Pong.decode(transport.call(known, RpcMessage.ping(), clock.deadlineIn(MOMENT)));
+      if (!observer.map(Pong::incarnation).equals(candidate.map(Pong::incarnation))) {
+        throw new CommandFailedException(
+            ErrorCode.INVALID_VOTER_KEY,
+            "Node %d is running at %s:%d. Give the node at %s:%d a node.id of its own"
+                .formatted(voter.nodeId(), known.host(), known.port(), voter.host(), voter.port()));
+      }
+    } catch (IOException e) {
+      LOG.info("Node {} no longer responds at {}:{}", known.nodeId(), known.host(), known.port());
     }
   }
 
   @Override
   public boolean askIfEmpty(Voter voter, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    return RpcMessage.isPongOfEmptyNode(awaitResponse(voter, deadline));
+    return Pong.decode(awaitResponse(voter, deadline)).filter(Pong::isEmpty).isPresent();
   }
 
   /// Waits until the node responds at the given address. An attempt to add it elsewhere would keep
@@ -400,6 +435,13 @@ final class RatisQuorum implements Quorum {
       if (find(now.voters(), node.nodeId(), node.directoryId()).isPresent()
           || known.filter(each -> Addresses.isAt(each, node)).isPresent()) {
         return true;
+      }
+      if (known.isPresent()
+          && isRecent(
+              Peers.id(node),
+              FollowerInfo::getLastRpcResponseTime,
+              settings.electionTimeoutMax())) {
+        return false; // It still responds at its known address, so this may be a copy of it.
       }
       // The engine does not see a new address as a change. The next request adds the node again.
       List<Voter> following = new ArrayList<>(without(now.observers(), node.nodeId()));

@@ -33,7 +33,7 @@ final class RpcMessage {
   /// The error text for an unknown kind of request. All versions send this text.
   static final String UNKNOWN_KIND = "an unknown message of the quorum";
 
-  private static final byte ANSWER = 0;
+  static final byte ANSWER = 0;
   private static final byte FAILED = 1;
   private static final byte GROUP_MISMATCH = 2;
   private static final byte NOT_READY = 3;
@@ -58,15 +58,6 @@ final class RpcMessage {
 
   static ByteBuffer ping() {
     return of(PING, ByteBuffer.allocate(0));
-  }
-
-  /// The response to a ping. It has a byte if the node has no metadata yet.
-  static ByteBuffer pong(boolean isEmpty) {
-    return answer(ByteBuffer.allocate(isEmpty ? 1 : 0));
-  }
-
-  static boolean isPongOfEmptyNode(ByteBuffer response) {
-    return kind(response) == ANSWER && response.remaining() > pong(false).remaining();
   }
 
   static ByteBuffer redirect(ByteBuffer leader) {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// Carries messages between the nodes of a test, over links that can be cut in either direction, or
 /// on which requests get no response, as if the process at the other end were stopped.
 final class CuttableNetwork {
+  /// Further processes, which respond to pings only.
+  final Set<Voter> twins = ConcurrentHashMap.newKeySet();
+
   private record Link(int from, int to) {}
 
   private final Clock clock;
@@ -180,6 +183,9 @@ final class CuttableNetwork {
         clock.sleep(Duration.ofNanos(deadline.remainingNanos(clock.nanos())));
         unansweredCount.incrementAndGet();
         throw new SocketTimeoutException("no answer in time"); // as the broker's connections do
+      }
+      if (twins.contains(to)) {
+        return new Pong(false, 1).encode();
       }
       @Nullable RatisMetadataLog node = nodes.get(to.nodeId());
       if (node == null || !to.equals(whereItIs(to))) {

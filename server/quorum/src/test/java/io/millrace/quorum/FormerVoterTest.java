@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Deadline;
 import io.millrace.metadata.CommandFailedException;
@@ -49,6 +50,22 @@ final class FormerVoterTest {
       while (leader.askIfEmpty(SECOND, Deadline.NEVER)) {
         Thread.sleep(10);
       }
+    }
+  }
+
+  @Test
+  void itKeepsItsPlaceAgainstAnotherProcessWithItsId() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      Quorum leader = startWithObserver(quorum);
+      Voter twin = new Voter(2, SECOND.directoryId(), SECOND.listener(), "twin", SECOND.port());
+      quorum.network.twins.add(twin);
+
+      assertThatThrownBy(() -> leader.addVoter(twin, Deadline.NEVER))
+          .hasMessageContaining("Node 2 is running at");
+
+      assertThat(leader.isAdding(2)).isFalse();
+      quorum.commit("afterwards");
+      quorum.assertAllEqual();
     }
   }
 

@@ -32,6 +32,11 @@ public interface Quorum {
     return false;
   }
 
+  /// Whether [#addVoter] is running for this node.
+  default boolean isAdding(int nodeId) {
+    return false;
+  }
+
   /// Removes a voter (KIP-853). Only the leader can do that, and it may remove itself. The removed
   /// node becomes an observer. Removing an observer makes the quorum forget it.
   ///

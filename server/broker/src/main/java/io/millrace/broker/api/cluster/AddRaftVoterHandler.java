@@ -32,6 +32,8 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
   /// A broker that was restarted to become a voter is fenced within this time.
   private static final Duration FENCING_WAIT = Duration.ofSeconds(10);
 
+  private static final Duration REMOVAL_WAIT = Duration.ofSeconds(2);
+
   /// An empty host, and the spellings of `0.0.0.0` and `::`.
   private static final Pattern WILDCARD = Pattern.compile("\\[?[0.:]*]?");
 
@@ -108,7 +110,10 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
       if (quorum.askIfEmpty(voter, deadline)) {
         awaitFencing(voter, deadline.earlier(clock.deadlineIn(FENCING_WAIT)));
       }
-      // The node may have taken long to start.
+      if (metadata.committed().mode(voter.nodeId()).isLeaving()) {
+        // A removal may be at its last step. Once the addition runs, that step is refused.
+        clock.sleep(REMOVAL_WAIT);
+      }
       refuseRemoved(voter.nodeId());
       quorum.addVoter(voter, deadline);
       return response(Outcome.DONE);
@@ -160,7 +165,7 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
             image -> image.offset() > now.offset() && !isRunning(image, id), deadline)) {
       throw new CommandFailedException(
           ErrorCode.INVALID_VOTER_KEY,
-          "Node %d is a running broker, but the node at %s:%d has a new directory. Give that one a node.id of its own"
+          "Node %d is a running broker, but the node at %s:%d has a new directory. Give that one a node.id of its own, or try again if the broker has just stopped"
               .formatted(id, voter.host(), voter.port()));
     }
   }

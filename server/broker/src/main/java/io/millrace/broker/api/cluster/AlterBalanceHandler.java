@@ -70,8 +70,9 @@ public final class AlterBalanceHandler implements ApiHandler<AlterBalanceRequest
     // A removed node stops for good, and the quorum could then lack the majority to take its vote.
     if (mode == BrokerMode.REMOVED
         && controller.isLeading()
-        && controller.quorum().describe().voters().stream()
-            .anyMatch(each -> each.nodeId() == broker)) {
+        && (controller.quorum().isAdding(broker)
+            || controller.quorum().describe().voters().stream()
+                .anyMatch(each -> each.nodeId() == broker))) {
       String problem =
           "node %d is a voter: 'millrace cluster remove %d' takes its vote first"
               .formatted(broker, broker);
