@@ -236,6 +236,10 @@ class WitnessesTest {
       for (int i = 0; i < 55; i++) {
         quorum.commit("r" + i, 20, 30_000);
       }
+      // The leader may still be retrying its first entry, which voter 1 would rightly refuse.
+      quorum.stop(2);
+      quorum.stop(3);
+      quorum.startAll(new int[] {2, 3}, ALL);
       quorum.network.loseNotesOf(1);
       quorum.start(1, ALL);
       quorum.awaitEverywhere(quorum.commit("another day"));
