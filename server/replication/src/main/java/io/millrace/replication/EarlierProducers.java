@@ -7,8 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/// The producers whose batches a leader has all deleted. A replica that begins at the leader's log
-/// start offset cannot learn of them from the log, and would store their retries again.
+/// The batches that a leader has deleted, but still remembers. A replica that begins at the
+/// leader's log start offset cannot learn of them from the log, and would store their retries
+/// again.
 final class EarlierProducers {
   private static final int MAX_PRODUCERS = 1_000;
 
@@ -17,7 +18,7 @@ final class EarlierProducers {
 
   private EarlierProducers() {}
 
-  /// Returns the most recent ones that fit; an empty text if there are none.
+  /// Returns the most recent producers that fit; an empty text if there are none.
   static String encode(PartitionLog log, long start, int maxBytes) {
     return log.reshaping()
         .producersBelow(start, Math.clamp(maxBytes / PRODUCER_BYTES, 0, MAX_PRODUCERS))

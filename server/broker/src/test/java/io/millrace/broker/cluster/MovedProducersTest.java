@@ -6,17 +6,21 @@ import io.millrace.broker.fixture.OneTopicCluster;
 import io.millrace.storage.log.PartitionLog;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MovedProducersTest {
-  @Test
-  void aNewReplicaKnowsTheProducersOfDeletedRecords() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aNewReplicaKnowsTheProducersOfDeletedRecords(int keptBatches) {
     try (OneTopicCluster test = new OneTopicCluster(1, List.of(Path.of("/data")), Map.of())) {
       test.write();
-      var before = log(test).activeProducers();
-      long end = log(test).logEndOffset();
+      List<Long> before = remembered(test);
+      long end = before.reversed().get(keptBatches) + 1;
       test.run(client -> client.admin().topics().trim(Map.of(OneTopicCluster.NAME, end)));
 
       List<Integer> target = List.of(test.followers().getFirst().id());
@@ -26,8 +30,19 @@ final class MovedProducersTest {
       } while (!test.partition().replicas().equals(target));
       test.await(test.cluster::isWhole);
 
-      assertThat(log(test).activeProducers()).isNotEmpty().isEqualTo(before);
+      assertThat(remembered(test)).isEqualTo(before);
     }
+  }
+
+  /// The last offsets of the batches whose retries the leader recognizes.
+  private static List<Long> remembered(OneTopicCluster test) {
+    List<Long> offsets = new ArrayList<>();
+    log(test)
+        .forEachProducer(
+            each ->
+                IntStream.range(0, each.batchCount())
+                    .forEach(i -> offsets.add(each.lastOffsetAt(each.slot(i)))));
+    return offsets;
   }
 
   private static PartitionLog log(OneTopicCluster test) {

@@ -161,8 +161,8 @@ public final class LogReshaping {
     return startSnapshot.producersAt(offset);
   }
 
-  /// Returns a snapshot of the most recent producers that have no open transaction, and no batch
-  /// from `offset` on; empty if there are none. Does not use the disk.
+  /// Returns a snapshot of the most recent producers, with their remembered batches below `offset`;
+  /// empty if there are none. Does not use the disk.
   public Optional<ByteBuffer> producersBelow(long offset, int maxCount) {
     return startSnapshot.producersBelow(offset, maxCount);
   }

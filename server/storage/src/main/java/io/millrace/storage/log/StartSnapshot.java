@@ -40,10 +40,13 @@ record StartSnapshot(LogHome home, Path path, GuardedState guarded) {
         state -> {
           List<ProducerState> all =
               state.producers().all().stream()
-                  .filter(each -> each.batchCount() > 0 && each.currentTransactionFirstOffset() < 0)
-                  .filter(each -> each.lastOffsetAt(each.slot(each.batchCount() - 1)) < offset)
+                  .filter(each -> each.batchCount() > 0 && each.lastOffsetAt(each.slot(0)) < offset)
                   .toList();
-          List<ProducerState> recent = all.subList(Math.max(0, all.size() - maxCount), all.size());
+          List<ProducerState> recent =
+              all.stream()
+                  .skip(Math.max(0, all.size() - maxCount))
+                  .map(each -> each.below(offset))
+                  .toList();
           return recent.isEmpty() ? Optional.empty() : Optional.of(ProducerSnapshot.encode(recent));
         });
   }

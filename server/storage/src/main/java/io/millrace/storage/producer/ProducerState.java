@@ -233,6 +233,18 @@ public final class ProducerState {
     lastTimestamp = timestamp;
   }
 
+  /// Returns a copy with only the batches that end below `offset`, and without a transaction.
+  public ProducerState below(long offset) {
+    ProducerState copy = new ProducerState(producerId, epoch);
+    for (int i = 0; i < count && lastOffsetAt(slot(i)) < offset; i++) {
+      int slot = slot(i);
+      copy.add(
+          epoch, lastSequenceAt(slot), lastOffsetAt(slot), offsetDeltaAt(slot), timestampAt(slot));
+    }
+    copy.isGapless = isGapless;
+    return copy;
+  }
+
   private void moveTo(short newEpoch) {
     if (newEpoch != epoch) {
       epoch = newEpoch;
