@@ -10,6 +10,7 @@ import java.nio.file.Path;
 
 public final class Joining {
   static final String MARK = "joining";
+  private static final String REFUSED = "join-refused";
 
   private Joining() {}
 
@@ -38,6 +39,22 @@ public final class Joining {
 
   public static boolean isInProgress(Disk disk, Path directory) throws IOException {
     return disk.exists(directory.resolve(MARK));
+  }
+
+  /// Notes that the leader keeps refusing this node, and throws. A node that went on asking, also
+  /// after a restart, would take the place of its namesake at that one's next restart.
+  public static void giveUp(Disk disk, Path directory) throws IOException {
+    disk.open(directory.resolve(REFUSED), Disk.OpenMode.CREATE_IF_MISSING).close();
+    disk.forceDirectory(directory);
+    checkNotRefused(disk, directory);
+  }
+
+  public static void checkNotRefused(Disk disk, Path directory) throws IOException {
+    if (disk.exists(directory.resolve(REFUSED))) {
+      throw new IOException(
+          "the leader has refused this node as a voter, for the reason in this node's log. If another node has its id, give it a node.id of its own and an empty directory. To ask again, delete "
+              + directory.resolve(REFUSED));
+    }
   }
 
   public static void end(Disk disk, Path directory) throws IOException {

@@ -1,25 +1,33 @@
 package io.millrace.quorum;
 
+import io.millrace.metadata.log.Quorum;
+import io.millrace.protocol.Uuid;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /// The response to a ping. Neither an id nor an address tells two machines apart.
 ///
-/// @param isEmpty whether the node has no metadata yet
 /// @param incarnation a random number that differs for each process
-record Pong(boolean isEmpty, long incarnation) {
-  private static final int BYTES = 1 + Long.BYTES;
+record Pong(Quorum.Candidate candidate, long incarnation) {
+  private static final int BYTES = 1 + 3 * Long.BYTES;
 
   ByteBuffer encode() {
     return RpcMessage.answer(
-        ByteBuffer.allocate(BYTES).put((byte) (isEmpty ? 1 : 0)).putLong(incarnation).flip());
+        ByteBuffer.allocate(BYTES)
+            .put((byte) (candidate.isEmpty() ? 1 : 0))
+            .putLong(candidate.directoryId().mostSignificantBits())
+            .putLong(candidate.directoryId().leastSignificantBits())
+            .putLong(incarnation)
+            .flip());
   }
 
   /// Empty for the response of an earlier version.
   static Optional<Pong> decode(ByteBuffer response) {
-    int content = response.position() + 1;
-    return RpcMessage.kind(response) == RpcMessage.ANSWER && response.remaining() > BYTES
-        ? Optional.of(new Pong(response.get(content) != 0, response.getLong(content + 1)))
-        : Optional.empty();
+    if (RpcMessage.kind(response) != RpcMessage.ANSWER || response.remaining() <= BYTES) {
+      return Optional.empty();
+    }
+    ByteBuffer in = response.slice(response.position() + 1, BYTES);
+    var candidate = new Quorum.Candidate(in.get() != 0, new Uuid(in.getLong(), in.getLong()));
+    return Optional.of(new Pong(candidate, in.getLong()));
   }
 }

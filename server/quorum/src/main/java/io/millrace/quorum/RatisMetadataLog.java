@@ -75,6 +75,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private volatile @Nullable RunningEngine running;
   private volatile @Nullable RatisQuorum quorum;
   private volatile @Nullable QuorumRpc rpc;
+  private volatile Uuid logDirectoryId = Uuid.ZERO;
   private volatile boolean isOpen;
   private volatile boolean isClosing;
 
@@ -150,6 +151,11 @@ public final class RatisMetadataLog implements MetadataLog {
         QuorumDirectory.open(host, settings),
         Founders.open(host, settings.directory(), settings.self().nodeId()),
         WitnessFile.open(host.disk(), settings.directory()));
+  }
+
+  /// Sets the id by which a leader recognizes the directory of a removed node.
+  public void setLogDirectoryId(Uuid id) {
+    logDirectoryId = id;
   }
 
   /// The callbacks for the engine's parts and ours.
@@ -501,7 +507,9 @@ public final class RatisMetadataLog implements MetadataLog {
   public ByteBuffer answer(ByteBuffer message) throws IOException, InterruptedException {
     QuorumRpc current = rpc;
     return switch (RpcMessage.kind(message)) {
-      case RpcMessage.PING -> new Pong(shadow.committedIndex() < 0, incarnation).encode();
+      case RpcMessage.PING ->
+          new Pong(new Quorum.Candidate(shadow.committedIndex() < 0, logDirectoryId), incarnation)
+              .encode();
       case RpcMessage.EXCHANGE_MARKS ->
           founders.answer(RpcMessage.content(message), settings.voters());
       case RpcMessage.PROGRESS ->
@@ -583,9 +591,9 @@ public final class RatisMetadataLog implements MetadataLog {
       }
 
       @Override
-      public boolean askIfEmpty(Voter voter, Deadline deadline)
+      public Candidate ask(Voter voter, Deadline deadline)
           throws CommandFailedException, InterruptedException {
-        return started().askIfEmpty(voter, deadline);
+        return started().ask(voter, deadline);
       }
 
       @Override

@@ -252,9 +252,11 @@ final class RatisQuorum implements Quorum {
   }
 
   @Override
-  public boolean askIfEmpty(Voter voter, Deadline deadline)
+  public Candidate ask(Voter voter, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    return Pong.decode(awaitResponse(voter, deadline)).filter(Pong::isEmpty).isPresent();
+    return Pong.decode(awaitResponse(voter, deadline))
+        .map(Pong::candidate)
+        .orElse(Candidate.UNKNOWN);
   }
 
   /// Waits until the node responds at the given address. An attempt to add it elsewhere would keep

@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.Quorum.Voter;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -185,7 +186,7 @@ final class CuttableNetwork {
         throw new SocketTimeoutException("no answer in time"); // as the broker's connections do
       }
       if (twins.contains(to)) {
-        return new Pong(false, 1).encode();
+        return new Pong(Quorum.Candidate.UNKNOWN, 1).encode();
       }
       @Nullable RatisMetadataLog node = nodes.get(to.nodeId());
       if (node == null || !to.equals(whereItIs(to))) {

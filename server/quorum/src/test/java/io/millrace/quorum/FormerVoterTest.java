@@ -8,6 +8,7 @@ import io.millrace.host.Deadline;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.Quorum.Voter;
+import io.millrace.protocol.Uuid;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,11 +44,12 @@ final class FormerVoterTest {
   void itDiffersFromANodeWithANewDirectory() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
       Quorum leader = startWithObserver(quorum);
-      quorum.start(3, List.of());
+      quorum.start(3, List.of()).log().setLogDirectoryId(new Uuid(7, 8));
 
-      assertThat(leader.askIfEmpty(TestQuorum.voter(3), Deadline.NEVER)).isTrue();
+      assertThat(leader.ask(TestQuorum.voter(3), Deadline.NEVER))
+          .isEqualTo(new Quorum.Candidate(true, new Uuid(7, 8)));
       // A node stores its progress in the background.
-      while (leader.askIfEmpty(SECOND, Deadline.NEVER)) {
+      while (leader.ask(SECOND, Deadline.NEVER).isEmpty()) {
         Thread.sleep(10);
       }
     }

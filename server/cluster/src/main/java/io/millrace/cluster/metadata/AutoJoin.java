@@ -3,6 +3,7 @@ package io.millrace.cluster.metadata;
 import io.millrace.config.BrokerConfig;
 import io.millrace.connection.ConnectionPool;
 import io.millrace.connection.ExpectedNode;
+import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
 import io.millrace.host.Tasks;
@@ -45,12 +46,14 @@ public final class AutoJoin implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(AutoJoin.class);
   private static final Duration ATTEMPT = Duration.ofSeconds(10);
   private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration REFUSAL_LIMIT = Duration.ofSeconds(50);
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final int ATTEMPTS_PER_WARNING = 20;
 
   private final Host host;
   private final BrokerConfig config;
   private final ConnectionPool network;
+  private String lastRefusal = "";
   private Tasks.@Nullable Task task;
 
   public AutoJoin(Host host, BrokerConfig config, ConnectionPool network) {
@@ -116,23 +119,40 @@ public final class AutoJoin implements Closeable {
                         .port(self.port())
                         .build()))
             .build();
+    Deadline giveUp = Deadline.NEVER;
     for (int attempt = 1; ; attempt++) {
       host.clock().sleep(PAUSE);
       ErrorCode outcome =
           askLeader(
               ApiKey.ADD_RAFT_VOTER,
               request,
-              response -> ((AddRaftVoterResponse) response).errorCode(),
+              response -> noteRefusal((AddRaftVoterResponse) response),
               ErrorCode.DUPLICATE_VOTER);
       if (outcome == ErrorCode.NONE || outcome == ErrorCode.DUPLICATE_VOTER) {
         Joining.end(host.disk(), directory);
         LOG.info("This node is a voter of the metadata quorum now");
         return;
       }
+      if (outcome == ErrorCode.INVALID_VOTER_KEY) {
+        giveUp = giveUp.earlier(host.clock().deadlineIn(REFUSAL_LIMIT));
+        if (host.clock().isPast(giveUp)) {
+          Joining.giveUp(host.disk(), directory);
+        }
+      }
       if (attempt % ATTEMPTS_PER_WARNING == 1) {
         LOG.warn("This node is not a voter yet, and keeps asking: {}", outcome);
       }
     }
+  }
+
+  /// Logs a new reason for a refusal, and returns the error code.
+  private short noteRefusal(AddRaftVoterResponse response) {
+    String reason = String.valueOf(response.errorMessage());
+    if (response.errorCode() == ErrorCode.INVALID_VOTER_KEY.code() && !reason.equals(lastRefusal)) {
+      lastRefusal = reason;
+      LOG.warn("The leader refuses this node as a voter: {}", reason);
+    }
+    return response.errorCode();
   }
 
   /// The voters by id, according to the first controller that knows a leader.

@@ -114,6 +114,7 @@ public final class QuorumLogs implements MetadataLogFactory {
       }
     }
     if (Joining.isInProgress(host.disk(), settings.directory())) {
+      Joining.checkNotRefused(host.disk(), settings.directory());
       settings = asCandidate;
     }
     if (!RatisMetadataLog.isFormatted(host, settings)) {
@@ -122,6 +123,7 @@ public final class QuorumLogs implements MetadataLogFactory {
     LocalMetadataLog.setAside(host, directory.path());
     RatisMetadataLog log =
         RatisMetadataLog.open(host, settings, transport(network, directory.clusterId()));
+    log.setLogDirectoryId(directory.directoryId());
     return new Opened(
         log,
         new QuorumMessages() {

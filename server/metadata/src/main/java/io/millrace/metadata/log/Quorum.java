@@ -25,11 +25,19 @@ public interface Quorum {
   /// `UNSUPPORTED_VERSION` if the quorum cannot be changed, or `REQUEST_TIMED_OUT`.
   void addVoter(Voter voter, Deadline deadline) throws CommandFailedException, InterruptedException;
 
-  /// Waits until a node that is to be added responds. Returns whether it has said that it has no
-  /// metadata yet. Throws like [#addVoter].
-  default boolean askIfEmpty(Voter voter, Deadline deadline)
+  /// What a node that is to be added says of itself.
+  ///
+  /// @param isEmpty whether it has no metadata yet
+  /// @param directoryId of its metadata directory
+  record Candidate(boolean isEmpty, Uuid directoryId) {
+    /// A node of an earlier version says nothing.
+    public static final Candidate UNKNOWN = new Candidate(false, Uuid.ZERO);
+  }
+
+  /// Waits until a node that is to be added responds. Throws like [#addVoter].
+  default Candidate ask(Voter voter, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    return false;
+    return Candidate.UNKNOWN;
   }
 
   /// Whether [#addVoter] is running for this node.

@@ -107,7 +107,9 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
     try {
       awaitFreeId(voter.nodeId(), deadline.earlier(clock.deadlineIn(FENCING_WAIT)));
       refuseRemoved(voter.nodeId());
-      if (quorum.askIfEmpty(voter, deadline)) {
+      Quorum.Candidate candidate = quorum.ask(voter, deadline);
+      refuseRemovedDirectory(voter.nodeId(), candidate.directoryId());
+      if (candidate.isEmpty()) {
         awaitFencing(voter, deadline.earlier(clock.deadlineIn(FENCING_WAIT)));
       }
       if (metadata.committed().mode(voter.nodeId()).isLeaving()) {
@@ -151,6 +153,17 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
           ErrorCode.INVALID_VOTER_KEY,
           "Node %d is being removed. Finish that with 'millrace cluster remove %d' first"
               .formatted(id, id));
+    }
+  }
+
+  /// The node would exit when it tried to register.
+  private void refuseRemovedDirectory(int id, Uuid directoryId) throws CommandFailedException {
+    var removed = metadata.committed().nodes().removed().get(id);
+    if (removed != null && removed.logDirs().contains(directoryId)) {
+      throw new CommandFailedException(
+          ErrorCode.INVALID_VOTER_KEY,
+          "Node %d was removed from this cluster. Empty its data directories to add it as a new node"
+              .formatted(id));
     }
   }
 
