@@ -42,6 +42,13 @@ record StartSnapshot(LogHome home, Path path, GuardedState guarded) {
               state.producers().all().stream()
                   .filter(each -> each.batchCount() > 0 && each.lastOffsetAt(each.slot(0)) < offset)
                   .toList();
+          if (all.size() > maxCount) {
+            LOG.warn(
+                "A new replica of {} learns of only {} of the {} producers with deleted batches. If it leads, it may store a retry of the others again",
+                path,
+                maxCount,
+                all.size());
+          }
           List<ProducerState> recent =
               all.stream()
                   .skip(Math.max(0, all.size() - maxCount))
