@@ -24,7 +24,9 @@ final class IntactCopies {
   /// Throws if a running broker may have the last copy of records.
   static void require(ClusterOperations client, int leaving, PrintWriter out) throws IOException {
     IntactCopies copies = new IntactCopies();
+    boolean isLeavingFenced = false;
     for (DescribeClusterBroker broker : client.cluster().brokers()) {
+      isLeavingFenced |= broker.brokerId() == leaving && broker.isFenced();
       try {
         if (!broker.isFenced()) {
           var address = new Net.Endpoint(broker.host(), broker.port());
@@ -41,6 +43,11 @@ final class IntactCopies {
       }
     }
     if (copies.hasLosses()) {
+      if (isLeavingFenced) {
+        out.printf(
+            "some replicas have lost records ('millrace cluster status'), and node %d is down and may have them: keep its disks%n",
+            leaving);
+      }
       for (var topic : client.topics()) {
         topic
             .partitions()
@@ -53,7 +60,7 @@ final class IntactCopies {
     List<String> partitions = copies.onlyOn(leaving);
     if (!partitions.isEmpty()) {
       throw new IOException(
-          "broker %d may have the last copy of records that the other replicas of %d partitions have lost, such as %s ('millrace cluster status'). Try again in a minute, when they have copied them. Records of transactions and of compacted or tiered topics have to be restored by hand (docs/durability.md#damaged-data). To go on without them, move these partitions with 'millrace cluster move'"
+          "broker %d may have the last copy of records that the other replicas of %d partitions have lost, such as %s ('millrace cluster status'). Try again in a minute, when they have copied them. Records of transactions and of compacted topics have to be restored by hand, and those that have left the leader's disk are only kept as files (docs/durability.md#damaged-data). To go on without them, move these partitions with 'millrace cluster move'"
               .formatted(leaving, partitions.size(), partitions.getFirst()));
     }
   }

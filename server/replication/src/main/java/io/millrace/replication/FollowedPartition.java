@@ -93,6 +93,8 @@ public final class FollowedPartition implements HostedPartition {
   @GuardedBy("lock")
   private final LeaderGaps gaps;
 
+  private volatile boolean knowsLeaderStart;
+
   /// How often this role has waited for the store although the leader had the records.
   @GuardedBy("lock")
   private int waitsForStore;
@@ -346,6 +348,7 @@ public final class FollowedPartition implements HostedPartition {
       return progress;
     }
     if (error == ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE) {
+      keepWhatLeaderLost(answer);
       return resume(answer.logStartOffset()).orElse(Progress.RETRY);
     }
     if (error != ErrorCode.NONE) {
@@ -360,6 +363,7 @@ public final class FollowedPartition implements HostedPartition {
     replica.mustFlush = answer.needsFlush() > 0 || isCopy;
     keepWhatLeaderLost(answer);
     noteLost();
+    knowsLeaderStart = true;
     RemoteLog remote = skippable(answer.logStartOffset());
     boolean keepsOlderRecords = remote != null && !mayDivergeBelow(answer.logStartOffset());
     if (remote != null && (!keepsOlderRecords || skipsLocalRecords(remote))) {
@@ -394,11 +398,16 @@ public final class FollowedPartition implements HostedPartition {
     return isAdmitted ? Progress.CONTINUE : Progress.RETRY;
   }
 
+  /// Whether the leader has said if a deletion or a loss has raised its log start offset.
+  public boolean knowsLeaderStart() {
+    return knowsLeaderStart;
+  }
+
   /// The log is about to start where the leader's does. If a loss has raised that offset, these may
   /// be the last copies of the records.
   @GuardedBy("lock")
   private void keepWhatLeaderLost(FetchResponse.PartitionData answer) throws IOException {
-    long start = answer.logStartOffset();
+    long start = gaps.endOfLostStart(answer);
     long from = Math.max(answer.lostOffset(), log.logStartOffset());
     if (answer.lostOffset() < 0 || from >= start || keptBelow >= start) {
       return;

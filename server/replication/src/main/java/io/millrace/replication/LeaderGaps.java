@@ -54,17 +54,34 @@ final class LeaderGaps {
   static List<OffsetRange> within(List<OffsetRange> lost, long from, long to) {
     return lost.stream()
         .filter(range -> range.to() > from && range.from() < to)
-        .map(range -> new OffsetRange(Math.max(range.from(), from), Math.min(range.to(), to)))
+        .map(range -> range.within(from, to))
         .toList();
   }
 
   /// The first lost offset if a loss has raised the leader's log start offset, or -1. A follower
-  /// then keeps its copies. The store has the earlier records of a tiered log.
+  /// then keeps its copies. Of a tiered log, the result is below the start of the store only if the
+  /// loss ends there.
   static long lostBeforeStart(PartitionLog leader) {
     RemoteLog remote = leader.remote();
-    return remote != null && remote.endOffset() >= leader.logStartOffset()
-        ? -1
-        : leader.damage().lostBeforeStart();
+    long lost = leader.damage().lostBeforeStart();
+    if (remote == null || leader.logStartOffset() == 0) {
+      return lost;
+    } else if (lost >= 0 && remote.endOffset() < leader.logStartOffset()) {
+      return Math.max(lost, remote.endOffset());
+    }
+    return leader.damage().lostOffsetsForFollower().stream()
+        .filter(range -> range.to() == remote.startOffset())
+        .mapToLong(OffsetRange::from)
+        .findFirst()
+        .orElse(-1);
+  }
+
+  /// The end of the loss that [#lostBeforeStart] has named in a response.
+  long endOfLostStart(FetchResponse.PartitionData response) {
+    RemoteLog remote = response.lostOffset() < 0 ? null : log.remote();
+    return remote != null && response.lostOffset() < remote.startOffset()
+        ? Math.min(remote.startOffset(), response.logStartOffset())
+        : response.logStartOffset();
   }
 
   /// Keeps the segments with offsets that only the leader has lost, before the log is emptied.

@@ -6,6 +6,11 @@ public record OffsetRange(long from, long to) {
     return from >= to;
   }
 
+  /// The part from `start` up to `end`, which may be empty.
+  public OffsetRange within(long start, long end) {
+    return new OffsetRange(Math.max(from, start), Math.min(to, end));
+  }
+
   @Override
   public String toString() {
     return to - from == 1 ? Long.toString(from) : from + "-" + (to - 1);

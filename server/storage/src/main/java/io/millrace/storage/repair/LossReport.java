@@ -107,7 +107,7 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
 
     void run(OffsetRange range) throws IOException {
       next = Math.max(range.from(), log.logStartOffset());
-      if (range.from() < next && range.to() == next && log.remote() == null) {
+      if (range.from() < next && range.to() == log.firstOffset()) {
         missing.add(range); // The log begins here because of the loss.
       }
       long end = Math.min(range.to(), log.logEndOffset());

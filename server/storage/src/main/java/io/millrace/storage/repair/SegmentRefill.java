@@ -19,8 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Puts lost records back into a segment of a log in use. Each instance is used once.
 ///
 /// It refuses records of transactions, because the log's index of aborted transactions may have
-/// been built without them. It refuses compacted logs, where they could outlive their tombstones,
-/// and tiered logs, whose store would keep the gap.
+/// been built without them. It refuses compacted logs, where they could outlive their tombstones.
 final class SegmentRefill {
   private final PartitionLog log;
   private final Disk disk;
@@ -42,7 +41,7 @@ final class SegmentRefill {
     rewriting.lockInterruptibly();
     try {
       requireOpen();
-      return !log.mayBeCompacted() && log.remote() == null && tryReplace() ? restored : List.of();
+      return !log.mayBeCompacted() && tryReplace() ? restored : List.of();
     } finally {
       rewriting.unlock();
     }

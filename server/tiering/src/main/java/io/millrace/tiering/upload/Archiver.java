@@ -3,6 +3,7 @@ package io.millrace.tiering.upload;
 import io.millrace.host.Backoff;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.replication.LedPartition;
 import io.millrace.storage.log.PartitionLog;
@@ -73,12 +74,14 @@ public final class Archiver {
   }
 
   /// The offset below which local retention may rely on the store: not on a bucket that looks
-  /// emptied, nor on lost extents, which are uploaded again from the disk.
+  /// emptied, nor on lost extents and holes, which are uploaded again from the disk.
   public long reliableEnd(PartitionLog log) {
+    PartitionArchive archive = context.archive().of(log.topicId(), log.partition().partition());
     return check.isListingDue()
         ? 0
-        : losses.firstLost(
-            context.archive().of(log.topicId(), log.partition().partition()), log.logStartOffset());
+        : Math.min(
+            losses.firstLost(archive, log.logStartOffset()),
+            rewrites.fills().heldFrom(log, archive));
   }
 
   /// Why the last round has failed; empty if it has not.

@@ -18,6 +18,8 @@ record Job(Source source, long from, long to, long bytes) {
 
     /// The extents that are replaced.
     STORE,
+    /// One extent, and the log for the offsets that were lost before its upload.
+    FILL,
     /// One skipped extent, byte for byte. Without its lost markers, its batches would give a wrong
     /// index.
     VERBATIM

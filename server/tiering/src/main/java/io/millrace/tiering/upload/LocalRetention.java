@@ -29,7 +29,12 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
   public void run() {
     Map<String, TopicPolicy> policies = new HashMap<>();
     List<HostedPartition> hosted = new ArrayList<>(context.partitions().led());
-    hosted.addAll(context.partitions().followed());
+    // Records below the start of the store may be the last copies of what the leader has lost.
+    context.partitions().followed().stream()
+        .filter(
+            each ->
+                each.knowsLeaderStart() || each.log().firstOffset() <= each.log().logStartOffset())
+        .forEach(hosted::add);
     for (HostedPartition each : hosted) {
       if (each.log().remote() != null) {
         run(

@@ -32,6 +32,7 @@ final class Rewrites {
 
   private final UploadContext context;
   private final Losses losses;
+  private final HoleFills fills;
   private final Map<LedPartition, State> states = new WeakHashMap<>();
 
   /// The extents whose download was damaged, and from when a further one confirms that.
@@ -52,6 +53,7 @@ final class Rewrites {
   Rewrites(UploadContext context, Losses losses) {
     this.context = context;
     this.losses = losses;
+    this.fills = new HoleFills(context.clock());
     this.nextSurvey = context.clock().deadlineIn(Duration.ZERO);
     this.deletedPausedUntil = nextSurvey;
   }
@@ -81,6 +83,11 @@ final class Rewrites {
   RewritePlanner planner(Archive catalog) {
     Predicate<Extent> isLost = losses.areKnown() ? each -> losses.of(each).isPresent() : _ -> false;
     return new RewritePlanner(catalog, isLost, toEmpty, repackAgeMs(), context.clock().wallMs());
+  }
+
+  /// Unlike this class, it may be used by any task.
+  HoleFills fills() {
+    return fills;
   }
 
   RewriteProgress progressOf(LedPartition led) {

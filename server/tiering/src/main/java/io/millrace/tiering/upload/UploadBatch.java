@@ -107,6 +107,11 @@ final class UploadBatch implements AutoCloseable {
     long end = job.to();
     if (job.source() == Job.Source.STORE) {
       copyExtents(job, archive, writer);
+    } else if (job.source() == Job.Source.FILL) {
+      Extent extent = archive.extents().get(archive.indexOf(job.from()));
+      HoleBatches local = new HoleBatches(log, HoleFills.localHoles(log, archive, extent));
+      context.downloads().reader().readAll(extent, stored -> local.merge(stored, writer));
+      local.writeBelow(end, writer);
     } else {
       end =
           copyLog(

@@ -109,10 +109,17 @@ record UploadRound(
     RewriteProgress progress = rewrites.progressOf(partition.led());
     return switch (kind) {
       case MERGE ->
-          rewrites.adopt(partition.led(), planner.nextMerge(partition.target(), progress));
+          rewrites
+              .adopt(partition.led(), planner.nextMerge(partition.target(), progress))
+              .or(() -> nextFill(planner, partition));
       case TIGHT_MERGE -> planner.nextTightMerge(partition.target(), progress);
       case MOVE -> planner.nextMove(partition.target(), progress);
     };
+  }
+
+  private Optional<Job> nextFill(RewritePlanner planner, RoundTargets.Led partition) {
+    PartitionArchive archive = partition.target().archiveIn(planner.catalog());
+    return rewrites.fills().next(partition.led().log(), archive, planner.isLost());
   }
 
   private List<Uploader.Upload> plan(Function<RoundTargets.Led, Optional<Job>> planner) {

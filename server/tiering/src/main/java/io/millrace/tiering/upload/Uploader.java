@@ -102,6 +102,13 @@ final class Uploader {
       // The controller has left it out if another broker leads by now.
       if (each.archiveIn(context.archive()).equals(each.archiveIn(catalog))) {
         failed.add(each.led);
+      } else if (each.job.source() == Job.Source.FILL) {
+        rewrites.fills().noteDone(each.led.log());
+        LOG.info(
+            "Uploaded restored records of {} between the offsets {} and {}",
+            each.led.name(),
+            each.job.from(),
+            each.job.to() - 1);
       }
     }
     return count;

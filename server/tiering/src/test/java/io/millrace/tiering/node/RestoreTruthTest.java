@@ -163,38 +163,6 @@ final class RestoreTruthTest {
   }
 
   @Test
-  void localRetentionKeepsASegmentThatWasPutBackAfterTheUpload() {
-    try (StoreCluster site = new StoreCluster(1)) {
-      site.create(
-          "plain", 1, 1, Map.of("backup.enable", "false", "internal.segment.bytes", "1000"));
-      site.write("plain", 0, 10);
-      SimulatedCluster.Node node = site.leader("plain");
-      Path file = site.log(node, "plain").view().segments().get(1).file().path();
-      SimulatedDisk disk = node.host().disk();
-      node.stop();
-      pass(site, 5);
-      byte[] content = disk.content(file).orElseThrow();
-      disk.tamper(file, Optional.empty());
-      node.restart();
-      site.set("plain", "backup.enable", "true");
-      pass(site, 30);
-      node.stop();
-      pass(site, 5);
-      disk.tamper(Path.of(file + LogNames.RESTORED), Optional.of(content));
-      node.restart();
-
-      site.set("plain", "remote.storage.enable", "true");
-      site.set("plain", "local.retention.bytes", "0");
-      site.await(() -> disk.content(file).isEmpty());
-
-      assertThat(disk.files(Path.of("/")))
-          .filteredOn(each -> each.toString().contains(LogNames.TRUNCATED_DIRECTORY))
-          .map(each -> disk.content(each).orElseThrow())
-          .containsExactly(content);
-    }
-  }
-
-  @Test
   void aDamagedCompactedLogReplacesItsBackupOnlyWithAReport() {
     try (StoreCluster site = new StoreCluster(1, "backup.history.ms", "5000")) {
       site.create("plain", 1, 1, COMPACTED);

@@ -1,0 +1,134 @@
+package io.millrace.tiering.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.broker.fixture.StoreCluster;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.simulator.SimulatedDisk;
+import io.millrace.storage.file.LogNames;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// A leader has lost a segment before its upload, and another copy turns up later.
+final class StoreHolesTest {
+  private static final String TOPIC = "plain";
+  private static final Duration A_WHILE = Duration.ofSeconds(20);
+
+  private record Loss(SimulatedCluster.Node leader, SimulatedCluster.Node follower, Path file) {
+    byte[] content() {
+      return follower.host().disk().content(file).orElseThrow();
+    }
+  }
+
+  @Test
+  void aSegmentThatIsPutBackIsUploadedBeforeItLeavesTheDisk() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      Loss loss = lose(site, 1);
+      loss.leader.stop();
+      site.pass(A_WHILE);
+      loss.leader
+          .host()
+          .disk()
+          .tamper(Path.of(loss.file + LogNames.RESTORED), Optional.of(loss.content()));
+      loss.leader.restart();
+
+      assertWholeInStore(site, loss);
+    }
+  }
+
+  @Test
+  void theRecordsOfAReturningReplicaAreUploaded() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      Loss loss = lose(site, 1);
+
+      loss.follower.restart();
+      site.await(
+          () -> site.archive(TOPIC).extents().stream().allMatch(each -> each.holes().isEmpty()));
+
+      assertWholeInStore(site, loss);
+    }
+  }
+
+  @Test
+  void aReturningReplicaKeepsTheFirstSegment() {
+    assertKept(0);
+  }
+
+  @Test
+  void aReturningReplicaKeepsWhatHasLeftTheLeadersDisk() {
+    assertKept(1);
+  }
+
+  private static void assertKept(int segment) {
+    try (StoreCluster site = new StoreCluster(3)) {
+      Loss loss = lose(site, segment);
+      byte[] content = loss.content();
+      site.set(TOPIC, "local.retention.bytes", "0");
+      site.awaitCold(TOPIC);
+
+      loss.follower.restart();
+      for (int i = 0; i < 40 && loss.follower.host().disk().content(loss.file).isPresent(); i++) {
+        site.pass(A_WHILE);
+      }
+
+      assertThat(keptBy(loss.follower)).containsExactly(content);
+    }
+  }
+
+  private static Loss lose(StoreCluster site, int segment) {
+    site.create(
+        TOPIC,
+        1,
+        2,
+        Map.of(
+            "backup.enable",
+            "false",
+            "internal.segment.bytes",
+            "1000",
+            "min.insync.replicas",
+            "1"));
+    site.write(TOPIC, 0, 10);
+    SimulatedCluster.Node leader = site.leader(TOPIC);
+    SimulatedCluster.Node follower =
+        site.cluster.node(
+            site.cluster
+                .image()
+                .partition(new TopicPartition(TOPIC, 0))
+                .orElseThrow()
+                .replicas()
+                .getLast());
+    Path file = site.log(leader, TOPIC).view().segments().get(segment).file().path();
+    follower.stop();
+    site.pass(A_WHILE);
+    leader.stop();
+    site.pass(A_WHILE);
+    leader.host().disk().tamper(file, Optional.empty());
+    leader.restart();
+    site.set(TOPIC, "backup.enable", "true", "remote.storage.enable", "true");
+    site.await(() -> site.archive(TOPIC).end() == 10);
+    assertThat(site.read(TOPIC)).hasSizeLessThan(10);
+    return new Loss(leader, follower, file);
+  }
+
+  private static void assertWholeInStore(StoreCluster site, Loss loss) {
+    site.set(TOPIC, "local.retention.bytes", "0");
+    site.pass(A_WHILE);
+    site.awaitCold(TOPIC);
+    assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(0, 10));
+    assertThat(keptBy(loss.leader)).isEmpty();
+    assertThat(keptBy(loss.follower)).isEmpty();
+  }
+
+  private static List<byte[]> keptBy(SimulatedCluster.Node node) {
+    SimulatedDisk disk = node.host().disk();
+    return disk.files(Path.of("/")).stream()
+        .filter(each -> each.toString().contains(LogNames.TRUNCATED_DIRECTORY))
+        .map(each -> disk.content(each).orElseThrow())
+        .toList();
+  }
+}
