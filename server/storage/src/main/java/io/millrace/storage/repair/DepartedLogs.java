@@ -61,15 +61,23 @@ final class DepartedLogs {
 
   /// Takes a directory that an earlier process had renamed for deletion.
   void addLeftOver(Path directory) {
-    Optional<TopicPartition> partition = Optional.empty();
+    partitionOf(directory)
+        .ifPresentOrElse(
+            each -> waiting.add(new Departed(each, directory, 0)),
+            () -> home.deletions().addDirectory(directory, 0));
+  }
+
+  /// Empty without a mark. If the mark is torn or unreadable, the directory's name has to do.
+  private Optional<TopicPartition> partitionOf(Path directory) {
+    String name = String.valueOf(directory.getFileName());
+    Optional<TopicPartition> named = LogNames.departed(name, LogNames.DELETED_DIRECTORY);
     try {
-      partition = SmallFile.readText(disk, directory.resolve(MARK)).flatMap(LogNames::partition);
+      return SmallFile.readText(disk, directory.resolve(MARK))
+          .flatMap(text -> LogNames.partition(text).or(() -> named));
     } catch (IOException e) {
-      LOG.warn("{} cannot be read, and is deleted: {}", directory, e.toString());
+      LOG.warn("Cannot read {}: {}", directory.resolve(MARK), e.toString());
+      return named;
     }
-    partition.ifPresentOrElse(
-        each -> waiting.add(new Departed(each, directory, 0)),
-        () -> home.deletions().addDirectory(directory, 0));
   }
 
   void review(OtherReplicas others) throws InterruptedException {
@@ -144,6 +152,6 @@ final class DepartedLogs {
   }
 
   private static boolean overlaps(List<OffsetRange> ranges, long from, long to) {
-    return ranges.stream().anyMatch(each -> Math.max(from, each.from()) < Math.min(to, each.to()));
+    return ranges.stream().anyMatch(each -> !each.within(from, to).isEmpty());
   }
 }
