@@ -204,13 +204,10 @@ public final class BrokerServer {
     endpoints = listeners.endpoints();
     Node node = new Node(host, config, settings, directories, resources);
     LogDirectory home = directories.metadata();
+    MetadataLogFactory.Opened log = logs.open(host.with(home.disk()), config, home, network);
+    log.messages().setReadiness(() -> false);
     ControllerPart controller =
-        new ControllerPart(
-            node,
-            logs.open(host.with(home.disk()), config, home, network),
-            network,
-            listeners.stores(),
-            this::controllerRoutes);
+        new ControllerPart(node, log, network, listeners.stores(), this::controllerRoutes);
     metadata = controller.metadata();
     AutoJoin join = new AutoJoin(host, config, network);
     closings.push(join::close);
@@ -230,7 +227,8 @@ public final class BrokerServer {
     features.forEach(feature -> parts.addAll(feature.nodeParts(node, web.pages())));
     DisksPart health = new DisksPart(node, disks, broker, partitions, connections::closeClients);
     disksPart = health;
-    parts.addAll(List.of(connections, health, new MembershipPart(node, controller, broker)));
+    MembershipPart membership = new MembershipPart(node, controller, broker);
+    parts.addAll(List.of(connections, health, membership));
 
     parts.forEach(controller.runtime()::addListener);
     for (Part part : parts) {
@@ -243,6 +241,8 @@ public final class BrokerServer {
     }
     connections.serveClients(
         parts, hooks, handler -> gate.apply(health.over(addresses.over(handler))));
+    log.messages().setReadiness(membership::isRegistered);
+    join.awaitVote();
     List<MetricSource> metrics = new ArrayList<>();
     parts.forEach(part -> metrics.addAll(part.metrics()));
     metrics.add(webMetrics);

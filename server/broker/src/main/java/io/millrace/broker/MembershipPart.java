@@ -56,6 +56,12 @@ final class MembershipPart implements Part {
     }
   }
 
+  /// Whether the active controller has accepted this process in all its roles.
+  boolean isRegistered() {
+    return registrar.map(ControllerRegistrar::isRegistered).orElse(true)
+        && broker.map(BrokerLifecycle::isInTouch).orElse(true);
+  }
+
   /// Waits for the initial user, who may authenticate as soon as this node serves. Another node may
   /// be the one to create it, and may fail to.
   private void awaitAdministrator() throws InterruptedException {

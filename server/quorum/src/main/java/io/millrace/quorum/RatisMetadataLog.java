@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -76,6 +77,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private volatile @Nullable RatisQuorum quorum;
   private volatile @Nullable QuorumRpc rpc;
   private volatile Uuid logDirectoryId = Uuid.ZERO;
+  private volatile BooleanSupplier isReady = () -> true;
   private volatile boolean isOpen;
   private volatile boolean isClosing;
 
@@ -156,6 +158,17 @@ public final class RatisMetadataLog implements MetadataLog {
   /// Sets the id by which a leader recognizes the directory of a removed node.
   public void setLogDirectoryId(Uuid id) {
     logDirectoryId = id;
+  }
+
+  /// Sets the condition for which a leader waits before it gives this node a vote.
+  public void setReadiness(BooleanSupplier condition) {
+    isReady = condition;
+  }
+
+  private Quorum.Candidate describeSelf() {
+    // The progress is stored in the background.
+    boolean isEmpty = shadow.committedIndex() < 0 && quorum().describe().highWatermark() <= 0;
+    return new Quorum.Candidate(isEmpty, isReady.getAsBoolean(), logDirectoryId);
   }
 
   /// The callbacks for the engine's parts and ours.
@@ -507,9 +520,7 @@ public final class RatisMetadataLog implements MetadataLog {
   public ByteBuffer answer(ByteBuffer message) throws IOException, InterruptedException {
     QuorumRpc current = rpc;
     return switch (RpcMessage.kind(message)) {
-      case RpcMessage.PING ->
-          new Pong(new Quorum.Candidate(shadow.committedIndex() < 0, logDirectoryId), incarnation)
-              .encode();
+      case RpcMessage.PING -> new Candidates.Pong(describeSelf(), incarnation).encode();
       case RpcMessage.EXCHANGE_MARKS ->
           founders.answer(RpcMessage.content(message), settings.voters());
       case RpcMessage.PROGRESS ->
@@ -591,9 +602,9 @@ public final class RatisMetadataLog implements MetadataLog {
       }
 
       @Override
-      public Candidate ask(Voter voter, Deadline deadline)
+      public void addVoter(Voter voter, Admission admission, Deadline deadline)
           throws CommandFailedException, InterruptedException {
-        return started().ask(voter, deadline);
+        started().addVoter(voter, admission, deadline);
       }
 
       @Override

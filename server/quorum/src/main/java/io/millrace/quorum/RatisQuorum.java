@@ -1,5 +1,7 @@
 package io.millrace.quorum;
 
+import static io.millrace.quorum.Reconfigurations.Nodes.without;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
@@ -9,7 +11,6 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.quorum.Reconfigurations.Nodes;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -46,9 +48,6 @@ final class RatisQuorum implements Quorum {
 
   private static final Duration MOMENT = Duration.ofSeconds(1);
 
-  /// The timeout of one request to a node that is to become a voter, which includes its login.
-  private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
-
   /// How long the engine may take to transfer leadership to another voter.
   private static final Duration LONGEST_TRANSFER = Duration.ofSeconds(10);
 
@@ -59,7 +58,7 @@ final class RatisQuorum implements Quorum {
   private final LogStateMachine machine;
   private final Leader leader;
   private final Followers followers;
-  private final QuorumTransport transport;
+  private final Candidates candidates;
   private final Reconfigurations changes;
 
   /// When each lagging follower was last caught up, in wall-clock milliseconds.
@@ -86,7 +85,7 @@ final class RatisQuorum implements Quorum {
     this.machine = machine;
     this.leader = leader;
     this.followers = followers;
-    this.transport = transport;
+    this.candidates = new Candidates(clock, transport, this::checkIsNew);
     this.changes = new Reconfigurations(clock, engine);
   }
 
@@ -210,15 +209,25 @@ final class RatisQuorum implements Quorum {
   @Override
   public void addVoter(Voter voter, Deadline deadline)
       throws CommandFailedException, InterruptedException {
+    addVoter(voter, _ -> {}, deadline);
+  }
+
+  @Override
+  public void addVoter(Voter voter, Admission admission, Deadline deadline)
+      throws CommandFailedException, InterruptedException {
     adding.add(voter);
     try {
-      refuseNamesake(voter, Pong.decode(awaitResponse(voter, deadline)));
-      beginChanging(deadline);
-      try {
-        add(voter, deadline);
-      } finally {
-        changing.unlock();
+      Candidates.Pong response = candidates.awaitResponse(voter, deadline);
+      Optional<Voter> observer =
+          find(changes.nodesAsLeader().observers(), voter.nodeId(), voter.directoryId());
+      if (observer.isPresent()) {
+        candidates.refuseNamesake(voter, response, observer.get());
       }
+      admission.check(response.candidate());
+      if (!response.candidate().isReady()) {
+        observeUntilReady(voter, response.candidate(), deadline);
+      }
+      replaceObserver(voter, now -> now.withVoter(voter), deadline);
     } finally {
       adding.remove(voter);
     }
@@ -229,54 +238,24 @@ final class RatisQuorum implements Quorum {
     return adding.stream().anyMatch(each -> each.nodeId() == nodeId);
   }
 
-  /// A running observer would lose its place to another process with its id.
-  private void refuseNamesake(Voter voter, Optional<Pong> candidate)
+  private void observeUntilReady(Voter node, Candidate candidate, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    Voter known =
-        find(changes.nodesAsLeader().observers(), voter.nodeId(), voter.directoryId()).orElse(null);
-    if (known == null || Addresses.isAt(known, voter)) {
-      return;
+    // A repeated request must not interrupt the node's metadata.
+    boolean isFollowing =
+        !candidate.isEmpty()
+            && isRecent(
+                Peers.id(node), FollowerInfo::getLastRpcResponseTime, settings.electionTimeoutMin())
+            && changes.nodesAsLeader().observers().stream()
+                .anyMatch(each -> Addresses.isAt(each, node));
+    if (!isFollowing) {
+      replaceObserver(node, now -> now, deadline);
     }
-    try {
-      Optional<Pong> observer =
-          Pong.decode(transport.call(known, RpcMessage.ping(), clock.deadlineIn(MOMENT)));
-      if (!observer.map(Pong::incarnation).equals(candidate.map(Pong::incarnation))) {
-        throw new CommandFailedException(
-            ErrorCode.INVALID_VOTER_KEY,
-            "Node %d is running at %s:%d. Give the node at %s:%d a node.id of its own"
-                .formatted(voter.nodeId(), known.host(), known.port(), voter.host(), voter.port()));
-      }
-    } catch (IOException e) {
-      LOG.info("Node {} no longer responds at {}:{}", known.nodeId(), known.host(), known.port());
-    }
-  }
-
-  @Override
-  public Candidate ask(Voter voter, Deadline deadline)
-      throws CommandFailedException, InterruptedException {
-    return Pong.decode(awaitResponse(voter, deadline))
-        .map(Pong::candidate)
-        .orElse(Candidate.UNKNOWN);
-  }
-
-  /// Waits until the node responds at the given address. An attempt to add it elsewhere would keep
-  /// it from being an observer, and so from getting metadata, until the attempt has failed.
-  private ByteBuffer awaitResponse(Voter voter, Deadline deadline)
-      throws CommandFailedException, InterruptedException {
-    while (true) {
-      checkIsNew(voter);
-      try {
-        return transport.call(
-            voter, RpcMessage.ping(), deadline.earlier(clock.deadlineIn(PING_TIMEOUT)));
-      } catch (IOException e) {
-        clock.sleep(QuorumRpc.RETRY_PAUSE);
-        if (clock.isPast(deadline)) {
-          throw new CommandFailedException(
-              ErrorCode.REQUEST_TIMED_OUT,
-              "Node %d does not respond at %s:%d: %s"
-                  .formatted(voter.nodeId(), voter.host(), voter.port(), e.getMessage()));
-        }
-      }
+    if (!candidates.awaitReady(node, this::observe, deadline)) {
+      replaceObserver(node, now -> now, deadline);
+      throw new CommandFailedException(
+          ErrorCode.INVALID_VOTER_KEY,
+          "Node %d has stopped during its start, and has no vote. Its log has the reason"
+              .formatted(node.nodeId()));
     }
   }
 
@@ -318,28 +297,26 @@ final class RatisQuorum implements Quorum {
     }
   }
 
-  @GuardedBy("changing")
-  private void add(Voter voter, Deadline deadline)
+  /// Takes a node out of the observers, and then makes a change. The engine assumes that an
+  /// observer still has its log, but its directory may have been wiped. Only for a new node does it
+  /// wait until the node has caught up.
+  private void replaceObserver(Voter node, UnaryOperator<Nodes> change, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    int id = voter.nodeId();
-    checkIsNew(voter);
-    // The engine assumes that a former observer still has its log, but its directory may have been
-    // wiped. Only for a new node does it wait until the node has caught up.
-    // An observer with the same address is dead, and calls to it would disturb the new voter's.
-    changes.make(
-        now ->
-            now.withObservers(
-                without(now.observers(), id).stream()
-                    .filter(each -> !Addresses.isAt(each, voter))
-                    .toList()),
-        deadline);
-    changes.make(
-        now -> {
-          List<Voter> grown = new ArrayList<>(without(now.voters(), id));
-          grown.add(voter);
-          return new Nodes(grown, without(now.observers(), id));
-        },
-        deadline);
+    beginChanging(deadline);
+    try {
+      checkIsNew(node);
+      // An observer with the same address is dead, and calls to it would disturb the new node's.
+      changes.make(
+          now ->
+              now.withObservers(
+                  without(now.observers(), node.nodeId()).stream()
+                      .filter(each -> !Addresses.isAt(each, node))
+                      .toList()),
+          deadline);
+      changes.make(change, deadline);
+    } finally {
+      changing.unlock();
+    }
   }
 
   @Override
@@ -425,8 +402,8 @@ final class RatisQuorum implements Quorum {
             .isPresent();
   }
 
-  /// Makes a node that was removed from the voters an observer at its present address. Returns
-  /// whether it is one by now, or a voter again. If not, the node must ask again.
+  /// Makes a node that is no voter an observer at its present address. Returns whether it is one by
+  /// now, or a voter again. If not, the node must ask again.
   boolean observe(Voter node) throws CommandFailedException, InterruptedException {
     if (!changing.tryLock()) {
       return false;
@@ -446,13 +423,12 @@ final class RatisQuorum implements Quorum {
         return false; // It still responds at its known address, so this may be a copy of it.
       }
       // The engine does not see a new address as a change. The next request adds the node again.
-      List<Voter> following = new ArrayList<>(without(now.observers(), node.nodeId()));
       if (known.isEmpty()) {
-        following.add(node);
+        changes.attempt(now, now.withObserver(node));
       } else {
         LOG.info("Node {} has moved to {}:{}", node.nodeId(), node.host(), node.port());
+        changes.attempt(now, now.withObservers(without(now.observers(), node.nodeId())));
       }
-      changes.attempt(now, now.withObservers(following));
       return false;
     } finally {
       changing.unlock();
@@ -471,10 +447,6 @@ final class RatisQuorum implements Quorum {
     return nodes.stream()
         .filter(each -> each.nodeId() == nodeId && each.directoryId().equals(directoryId))
         .findFirst();
-  }
-
-  private static List<Voter> without(List<Voter> nodes, int nodeId) {
-    return nodes.stream().filter(each -> each.nodeId() != nodeId).toList();
   }
 
   /// Transfers leadership to the voter with the longest log, if this node leads and is not the only

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
@@ -48,6 +49,22 @@ final class Reconfigurations {
 
     Nodes withObservers(List<Voter> others) {
       return new Nodes(voters, others);
+    }
+
+    Nodes withVoter(Voter node) {
+      return new Nodes(with(voters, node), without(observers, node.nodeId()));
+    }
+
+    Nodes withObserver(Voter node) {
+      return withObservers(with(observers, node));
+    }
+
+    static List<Voter> without(List<Voter> nodes, int nodeId) {
+      return nodes.stream().filter(each -> each.nodeId() != nodeId).toList();
+    }
+
+    private static List<Voter> with(List<Voter> nodes, Voter node) {
+      return Stream.concat(without(nodes, node.nodeId()).stream(), Stream.of(node)).toList();
     }
   }
 

@@ -9,8 +9,10 @@ import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ErrorCode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,12 +48,23 @@ final class FormerVoterTest {
       Quorum leader = startWithObserver(quorum);
       quorum.start(3, List.of()).log().setLogDirectoryId(new Uuid(7, 8));
 
-      assertThat(leader.ask(TestQuorum.voter(3), Deadline.NEVER))
-          .isEqualTo(new Quorum.Candidate(true, new Uuid(7, 8)));
-      // A node stores its progress in the background.
-      while (leader.ask(SECOND, Deadline.NEVER).isEmpty()) {
-        Thread.sleep(10);
+      List<Quorum.Candidate> seen = new ArrayList<>();
+      Quorum.Admission refusal =
+          candidate -> {
+            seen.add(candidate);
+            throw new CommandFailedException(ErrorCode.INVALID_VOTER_KEY, "refused");
+          };
+
+      for (Voter node : TestQuorum.voters(3, 2)) {
+        assertThatThrownBy(() -> leader.addVoter(node, refusal, Deadline.NEVER))
+            .hasMessage("refused");
       }
+
+      assertThat(seen)
+          .containsExactly(
+              new Quorum.Candidate(true, true, new Uuid(7, 8)),
+              new Quorum.Candidate(false, true, Uuid.ZERO));
+      assertThat(leader.describe().voters()).hasSize(1);
     }
   }
 
@@ -96,12 +109,12 @@ final class FormerVoterTest {
       }
       quorum.awaitEverywhere(quorum.commit("with three"));
       quorum.stop(2);
-      change(quorum, leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
+      quorum.change(leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
       quorum.start(4, List.of());
-      change(quorum, leader -> leader.addVoter(TestQuorum.voter(4), Deadline.NEVER));
+      quorum.change(leader -> leader.addVoter(TestQuorum.voter(4), Deadline.NEVER));
       for (int id : List.of(1, 3)) {
         Voter old = TestQuorum.voter(id);
-        change(quorum, leader -> leader.removeVoter(id, old.directoryId(), Deadline.NEVER));
+        quorum.change(leader -> leader.removeVoter(id, old.directoryId(), Deadline.NEVER));
       }
       quorum.commit("with a new leader");
       assertThat(quorum.leader().id()).isEqualTo(4);
@@ -132,7 +145,7 @@ final class FormerVoterTest {
                   old.electionTimeoutMax(),
                   old.entriesBetweenSnapshots()));
       second.log().follow(second.recorder());
-      change(quorum, leader -> leader.addVoter(successor, Deadline.NEVER));
+      quorum.change(leader -> leader.addVoter(successor, Deadline.NEVER));
       quorum.awaitEverywhere(quorum.commit("replaced"));
 
       RatisMetadataLog returned = RatisMetadataLog.open(quorum.host, old, quorum.network.from(2));
@@ -180,7 +193,7 @@ final class FormerVoterTest {
       quorum.network.move(2, ".example");
       Voter moved = quorum.network.whereItIs(SECOND);
       quorum.start(2, List.of());
-      change(quorum, leader -> leader.addVoter(moved, Deadline.NEVER));
+      quorum.change(leader -> leader.addVoter(moved, Deadline.NEVER));
       quorum.awaitEverywhere(quorum.commit("moved"));
       quorum.stop(2);
 
@@ -214,32 +227,9 @@ final class FormerVoterTest {
     quorum.commit("alone");
     quorum.start(2, List.of());
     first.addVoter(SECOND, Deadline.NEVER);
-    change(quorum, leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
+    quorum.change(leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
     quorum.await("an observer", () -> !first.describe().observers().isEmpty());
     quorum.awaitEverywhere(quorum.commit("observed"));
     return first;
-  }
-
-  private interface Change {
-    void make(Quorum leader) throws CommandFailedException, InterruptedException;
-  }
-
-  /// A leader that is to be removed only hands its leadership over.
-  private static void change(TestQuorum quorum, Change change) throws Exception {
-    while (true) {
-      try {
-        change.make(quorum.leader().log().quorum());
-        return;
-      } catch (CommandFailedException e) {
-        switch (e.error()) {
-          case NOT_CONTROLLER, REQUEST_TIMED_OUT ->
-              quorum.host.clock().sleep(QuorumRpc.RETRY_PAUSE);
-          case DUPLICATE_VOTER, VOTER_NOT_FOUND -> {
-            return; // An earlier attempt has succeeded.
-          }
-          default -> throw e;
-        }
-      }
-    }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import io.millrace.host.jdk.JdkHost;
+import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.Quorum.Voter;
@@ -206,6 +207,28 @@ final class TestQuorum implements AutoCloseable {
         }
       } catch (MetadataLog.NotLeaderException e) {
         host.clock().sleep(Duration.ofMillis(1));
+      }
+    }
+  }
+
+  interface Change {
+    void make(Quorum leader) throws CommandFailedException, InterruptedException;
+  }
+
+  /// A leader that is to be removed only hands its leadership over.
+  void change(Change change) throws Exception {
+    while (true) {
+      try {
+        change.make(leader().log().quorum());
+        return;
+      } catch (CommandFailedException e) {
+        switch (e.error()) {
+          case NOT_CONTROLLER, REQUEST_TIMED_OUT -> host.clock().sleep(QuorumRpc.RETRY_PAUSE);
+          case DUPLICATE_VOTER, VOTER_NOT_FOUND -> {
+            return; // An earlier attempt has succeeded.
+          }
+          default -> throw e;
+        }
       }
     }
   }

@@ -175,6 +175,50 @@ final class GrowTest {
     }
   }
 
+  @Test
+  void onlyANodeThatHasStartedGetsAVote() throws Exception {
+    assumeThat(BrokerProcessExtension.kind().isMillrace()).isTrue();
+    BrokerProcessExtension.deleteRecursively(folder);
+    String bootstrap = "controller.quorum.bootstrap.servers";
+    String known = nodes.getFirst().controller();
+    try (NodeProcess first =
+        node(1, Map.of("controller.quorum.voters", NodeAddress.voters(nodes.subList(0, 1))))) {
+      first.start();
+      try (NodeProcess broker =
+          node(
+              2,
+              Map.of(
+                  bootstrap,
+                  known,
+                  "process.roles",
+                  "broker",
+                  "listeners",
+                  "PLAINTEXT://" + nodes.get(1).bootstrap()))) {
+        broker.start();
+        broker.kill();
+      }
+      cluster("remove", "2").orFail();
+
+      // Only its registration shows that this node has a directory of the removed one.
+      try (NodeProcess removed =
+          node(
+              2,
+              Map.of(
+                  bootstrap, known, "metadata.log.dir", folder.resolve("metadata").toString()))) {
+        removed.launch();
+        assertThat(addVoter(2, removed.address()).errors())
+            .contains("has stopped during its start");
+      }
+      assertThat(cluster("status").output()).contains("1 voter");
+
+      try (NodeProcess third =
+          node(3, Map.of(bootstrap, known, "controller.quorum.auto.join.enable", "true"))) {
+        third.start();
+        assertThat(cluster("status").output()).contains("2 voters");
+      }
+    }
+  }
+
   private NodeProcess joining(int id) throws IOException {
     String known = nodes.getFirst().controller();
     return node(id, Map.of("controller.quorum.bootstrap.servers", known));

@@ -40,6 +40,7 @@ public final class ControllerRegistrar implements Closeable {
   private final ClusterMetadata metadata;
   private final ControllerChannel controller;
   private final ControllerRegistrationRequest registration;
+  private String lastProblem = "";
   private Tasks.@Nullable Task task;
 
   /// @param self this controller, with the address for other nodes
@@ -97,6 +98,10 @@ public final class ControllerRegistrar implements Closeable {
     }
   }
 
+  public boolean isRegistered() {
+    return isKnown(metadata.committed());
+  }
+
   private boolean isKnown(ClusterImage image) {
     return Optional.ofNullable(image.controllers().get(registration.controllerId()))
         .filter(known -> known.incarnationId().equals(registration.incarnationId()))
@@ -112,9 +117,20 @@ public final class ControllerRegistrar implements Closeable {
                   VERSION,
                   registration,
                   host.clock().deadlineIn(TIMEOUT));
-      LOG.debug("Registered as a controller: {}", ErrorCode.forCode(response.errorCode()));
+      ErrorCode error = ErrorCode.forCode(response.errorCode());
+      if (error == ErrorCode.UNSUPPORTED_VERSION
+          || error == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+        noteProblem("the active controller responds with " + error);
+      }
     } catch (ControllerUnavailableException e) {
-      LOG.debug("Cannot register as a controller yet: {}", e.getMessage());
+      noteProblem(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void noteProblem(String problem) {
+    if (!problem.equals(lastProblem)) {
+      lastProblem = problem;
+      LOG.info("Cannot register as a controller yet: {}", problem);
     }
   }
 

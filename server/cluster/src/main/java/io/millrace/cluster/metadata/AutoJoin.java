@@ -48,12 +48,14 @@ public final class AutoJoin implements Closeable {
   private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration REFUSAL_LIMIT = Duration.ofSeconds(50);
   private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int ATTEMPTS_PER_WARNING = 20;
 
   private final Host host;
   private final BrokerConfig config;
   private final ConnectionPool network;
   private String lastRefusal = "";
+  private volatile boolean isJoining;
   private Tasks.@Nullable Task task;
 
   public AutoJoin(Host host, BrokerConfig config, ConnectionPool network) {
@@ -100,7 +102,16 @@ public final class AutoJoin implements Closeable {
   public void start() throws IOException {
     Path directory = config.storage().metadataDirectory().resolve(QuorumSettings.DIRECTORY);
     if (config.quorum().self().isPresent() && Joining.isInProgress(host.disk(), directory)) {
+      isJoining = true;
       task = host.tasks().start("quorum join", () -> join(directory));
+    }
+  }
+
+  /// Waits until a joining node is a voter. A rolling restart stops the next voter as soon as this
+  /// one is ready.
+  public void awaitVote() throws InterruptedException {
+    while (isJoining) {
+      host.clock().sleep(POLL_INTERVAL);
     }
   }
 
@@ -130,6 +141,7 @@ public final class AutoJoin implements Closeable {
               ErrorCode.DUPLICATE_VOTER);
       if (outcome == ErrorCode.NONE || outcome == ErrorCode.DUPLICATE_VOTER) {
         Joining.end(host.disk(), directory);
+        isJoining = false;
         LOG.info("This node is a voter of the metadata quorum now");
         return;
       }
@@ -138,6 +150,8 @@ public final class AutoJoin implements Closeable {
         if (host.clock().isPast(giveUp)) {
           Joining.giveUp(host.disk(), directory);
         }
+      } else if (outcome == ErrorCode.REQUEST_TIMED_OUT) {
+        giveUp = Deadline.NEVER; // The leader no longer refuses, but waits for this node's start.
       }
       if (attempt % ATTEMPTS_PER_WARNING == 1) {
         LOG.warn("This node is not a voter yet, and keeps asking: {}", outcome);

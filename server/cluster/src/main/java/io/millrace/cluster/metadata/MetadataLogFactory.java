@@ -7,6 +7,7 @@ import io.millrace.metadata.log.MetadataLog;
 import io.millrace.storage.directory.LogDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 
 /// Opens the metadata log of a node, according to its role in the quorum.
 @FunctionalInterface
@@ -37,5 +38,8 @@ public interface MetadataLogFactory {
 
     /// Called when a connection that carried messages has closed.
     void onDisconnected();
+
+    /// Sets the condition for which a leader waits before it gives this node a vote.
+    default void setReadiness(BooleanSupplier condition) {}
   }
 }

@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -135,6 +136,11 @@ public final class QuorumLogs implements MetadataLogFactory {
           @Override
           public void onDisconnected() {
             log.onDisconnected();
+          }
+
+          @Override
+          public void setReadiness(BooleanSupplier condition) {
+            log.setReadiness(condition);
           }
         });
   }

@@ -25,19 +25,28 @@ public interface Quorum {
   /// `UNSUPPORTED_VERSION` if the quorum cannot be changed, or `REQUEST_TIMED_OUT`.
   void addVoter(Voter voter, Deadline deadline) throws CommandFailedException, InterruptedException;
 
+  /// Adds a voter, unless `admission` refuses it. A node that is not ready follows the log as an
+  /// observer until it is: if its start failed, the quorum would miss its vote.
+  default void addVoter(Voter voter, Admission admission, Deadline deadline)
+      throws CommandFailedException, InterruptedException {
+    admission.check(Candidate.UNKNOWN);
+    addVoter(voter, deadline);
+  }
+
   /// What a node that is to be added says of itself.
   ///
   /// @param isEmpty whether it has no metadata yet
+  /// @param isReady whether it is registered and serves
   /// @param directoryId of its metadata directory
-  record Candidate(boolean isEmpty, Uuid directoryId) {
+  record Candidate(boolean isEmpty, boolean isReady, Uuid directoryId) {
     /// A node of an earlier version says nothing.
-    public static final Candidate UNKNOWN = new Candidate(false, Uuid.ZERO);
+    public static final Candidate UNKNOWN = new Candidate(false, true, Uuid.ZERO);
   }
 
-  /// Waits until a node that is to be added responds. Throws like [#addVoter].
-  default Candidate ask(Voter voter, Deadline deadline)
-      throws CommandFailedException, InterruptedException {
-    return Candidate.UNKNOWN;
+  /// Refuses a node by throwing. It is called before anything changes, while [#isAdding] is true.
+  @FunctionalInterface
+  interface Admission {
+    void check(Candidate candidate) throws CommandFailedException, InterruptedException;
   }
 
   /// Whether [#addVoter] is running for this node.

@@ -8,7 +8,9 @@ import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.balance.Balancer;
 import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.controller.partition.CancelMoves;
 import io.millrace.metadata.controller.partition.SetBrokerMode;
 import io.millrace.metadata.controller.partition.Unpin;
@@ -51,7 +53,8 @@ public final class AlterBalanceHandler implements ApiHandler<AlterBalanceRequest
   public Reply handle(AlterBalanceRequest request, RequestContext context) {
     Optional<BrokerMode> mode = BrokerMode.forId(request.mode());
     if (request.action() == SET_MODE && mode.isPresent()) {
-      return setMode(request.brokerId(), mode.get());
+      return propose(
+          situation -> setMode(situation, request.brokerId(), mode.get()), outcome -> outcome);
     }
     return switch (request.action()) {
       case CANCEL -> propose(new CancelMoves(_ -> true), _ -> Outcome.DONE);
@@ -66,19 +69,19 @@ public final class AlterBalanceHandler implements ApiHandler<AlterBalanceRequest
     };
   }
 
-  private Reply setMode(int broker, BrokerMode mode) {
+  /// Looks at the quorum during the decision, so that [VoterAdmission] cannot come in between.
+  private Decision<Outcome> setMode(Situation situation, int broker, BrokerMode mode) {
     // A removed node stops for good, and the quorum could then lack the majority to take its vote.
     if (mode == BrokerMode.REMOVED
-        && controller.isLeading()
         && (controller.quorum().isAdding(broker)
             || controller.quorum().describe().voters().stream()
                 .anyMatch(each -> each.nodeId() == broker))) {
       String problem =
           "node %d is a voter: 'millrace cluster remove %d' takes its vote first"
               .formatted(broker, broker);
-      return new Reply.Now(response(Outcome.failed(ErrorCode.INVALID_REQUEST, problem)));
+      return Decision.unchanged(Outcome.failed(ErrorCode.INVALID_REQUEST, problem));
     }
-    return propose(new SetBrokerMode(broker, mode), outcome -> outcome);
+    return new SetBrokerMode(broker, mode).decide(situation);
   }
 
   private <A> Reply propose(Command<A> command, Function<A, Outcome> outcome) {

@@ -56,9 +56,7 @@ public final class ClusterRoutes {
         new Route<>(
             new ListPartitionReassignmentsHandler(runtime), Guard.cluster(Operation.DESCRIBE));
     updateFeatures = altering(new UpdateFeaturesHandler(runtime, clock, features));
-    addVoter =
-        altering(
-            new AddRaftVoterHandler(local.clusterId(), runtime.quorum(), local.metadata(), clock));
+    addVoter = altering(new AddRaftVoterHandler(local));
     withoutTimeout =
         List.of(
             altering(new AlterBalanceHandler(runtime, balancer, clock)),

@@ -1,0 +1,86 @@
+package io.millrace.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.host.Deadline;
+import io.millrace.metadata.CommandFailedException;
+import io.millrace.metadata.log.Quorum;
+import io.millrace.metadata.log.Quorum.Voter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A new node follows the log first, and gets its vote once it has started.
+@Timeout(300)
+@Tag("slow")
+final class NewVoterTest {
+  private static final Voter SECOND = TestQuorum.voter(2);
+
+  @TempDir private Path directory;
+
+  @Test
+  void aNodeWhoseStartFailsDoesNotCostTheMajority() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      Quorum leader = startAlone(quorum);
+      TestQuorum.Node second = quorum.start(2, List.of());
+      second
+          .log()
+          .setReadiness(
+              () -> {
+                if (!leader.describe().observers().isEmpty()) {
+                  quorum.network.isolate(2, List.of(1));
+                }
+                return false;
+              });
+
+      assertThatThrownBy(() -> leader.addVoter(SECOND, Deadline.NEVER))
+          .hasMessageContaining("Node 2 has stopped during its start");
+
+      assertThat(leader.describe().voters()).hasSize(1);
+      assertThat(leader.describe().observers()).isEmpty();
+      quorum.commit("afterwards");
+    }
+  }
+
+  @Test
+  void aSlowStartOutlastsAnAttemptAndALeader() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      Quorum first = startAlone(quorum);
+      quorum.start(2, List.of()).log().setReadiness(() -> false);
+      while (first.describe().observers().isEmpty()) {
+        Deadline soon = quorum.host.clock().deadlineIn(Duration.ofSeconds(2));
+        assertThatThrownBy(() -> first.addVoter(SECOND, soon))
+            .isInstanceOf(CommandFailedException.class);
+      }
+      quorum.awaitEverywhere(quorum.commit("observed"));
+      assertThat(first.describe().voters()).hasSize(1);
+
+      // The engine would end if the observer stood for election meanwhile.
+      quorum.kill(1);
+      quorum.host.clock().sleep(Duration.ofSeconds(2));
+      quorum.start(1, TestQuorum.voters(1));
+      quorum.awaitEverywhere(quorum.commit("restarted"));
+      // After a restart, the engine has the role of an observer.
+      quorum.kill(2);
+      quorum.start(2, List.of());
+      quorum.change(leader -> leader.addVoter(SECOND, Deadline.NEVER));
+      quorum.change(
+          leader -> leader.removeVoter(1, TestQuorum.voter(1).directoryId(), Deadline.NEVER));
+
+      quorum.commit("led by the new node");
+      assertThat(quorum.leader().id()).isEqualTo(2);
+      quorum.assertAllEqual();
+    }
+  }
+
+  private static Quorum startAlone(TestQuorum quorum) throws Exception {
+    Quorum first = quorum.start(1, TestQuorum.voters(1)).log().quorum();
+    quorum.commit("alone");
+    return first;
+  }
+}
