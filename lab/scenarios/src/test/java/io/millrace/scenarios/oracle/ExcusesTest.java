@@ -3,7 +3,6 @@ package io.millrace.scenarios.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -229,11 +228,11 @@ final class ExcusesTest {
               new Case(
                   "group",
                   "has not processed",
-                  (history, hasBug) -> {
-                    long end = history.ledger.open(new Uuid(2, 2), "keyed0").maxEnd(0);
-                    history.write("d", "e", "f");
-                    check(groupThatSkips(history, hasBug ? end : end - 1), history, end + 1);
-                  }));
+                  (history, hasBug) -> skipAfterNamesake(history, "g", hasBug ? 1 : 0)),
+              new Case(
+                  "group",
+                  "has not processed",
+                  (history, hasBug) -> skipAfterNamesake(history, hasBug ? "other" : "g", 0)));
       case LOST_SCHEMA ->
           List.of(
               new Case(
@@ -318,7 +317,7 @@ final class ExcusesTest {
             (history, hasBug) -> {
               cause.accept(history);
               history.without().settle();
-              check(groupThatSkips(history, hasBug ? 1 : 0), history, 3);
+              commitAndCheck(groupThatSkips(history, hasBug ? 1 : 0), history, 3);
             }));
   }
 
@@ -383,12 +382,24 @@ final class ExcusesTest {
     return groups;
   }
 
+  /// The group `g` skips an offset, after `reader` has processed offset 0 of a namesake.
+  private static void skipAfterNamesake(SmallHistory history, String reader, long offset) {
+    GroupAudit groups = groupThatSkips(history, offset);
+    groups.onProcessed(reader, history.writeNamesake(3).entries.getFirst().id);
+    commitAndCheck(groups, history, 3);
+  }
+
+  private static void commitAndCheck(GroupAudit groups, SmallHistory history, long offset) {
+    var _ = groups.onCommit(position(history), offset, Span.open(history.ledger.nanos(), 11));
+    check(groups, history, offset);
+  }
+
   /// Its two commits are at the offsets 10 and 11 of the coordinator's log.
   private static GroupAudit groupAtOffset2(SmallHistory history) {
     GroupAudit groups = groupThatSkips(history, -1);
     for (long offset : List.of(10L, 11L)) {
       groups.onAcknowledged(
-          groups.onCommit(position(history), 0, Span.open(history.ledger.nanos(), offset)),
+          groups.onCommit(position(history), offset - 9, Span.open(history.ledger.nanos(), offset)),
           offset + 1);
       history.pass(1);
     }

@@ -1,6 +1,7 @@
 package io.millrace.scenarios.oracle;
 
 import io.millrace.protocol.Uuid;
+import io.millrace.storage.file.OffsetRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -9,12 +10,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// Judges consumer groups. A group is never ahead of what it has processed, and keeps its offsets.
+/// Judges consumer groups. A group has only offsets that it has committed, is never ahead of what
+/// it has processed, and keeps its offsets.
 public final class GroupAudit {
   public static final String TOPIC = "__consumer_offsets";
   private static final String NAME = "group";
@@ -29,6 +33,12 @@ public final class GroupAudit {
 
   private final List<Commit> commits = new ArrayList<>();
   private RestoreNotes notes = RestoreNotes.NONE;
+
+  /// The notes of all restores so far. An offset that one has written may stay for good.
+  private final List<RestoreNotes> restores = new ArrayList<>();
+
+  /// The records that each group has processed, also in histories that a rewind has given up.
+  private final Map<String, Set<Integer>> everProcessed = new TreeMap<>();
 
   /// The part of the coordinator's log that was written since the last audit or restore.
   private Span recent = Span.open(0, 0);
@@ -60,6 +70,7 @@ public final class GroupAudit {
 
   public void onProcessed(String group, int id) {
     processed.computeIfAbsent(group, _ -> new HashMap<>()).putIfAbsent(id, ledger.nanos());
+    everProcessed.computeIfAbsent(group, _ -> new TreeSet<>()).add(id);
   }
 
   /// Notes where the active segment of the coordinator's log begins.
@@ -104,6 +115,7 @@ public final class GroupAudit {
     before.forEach(
         (position, offset) ->
             checkKept(position, offset, offsets.getOrDefault(position, -1L), _ -> true));
+    offsets.forEach(this::checkOrigin);
     audited.put(ledger.nanos(), offsets);
     notes = RestoreNotes.NONE;
     recent = next;
@@ -127,17 +139,47 @@ public final class GroupAudit {
   /// record.
   public void checkCopied(Position position, long offset) {
     checkProcessed(position, offset);
-    LongStream sent =
-        commits.stream()
-            .filter(each -> each.position.group.equals(position.group))
-            .filter(each -> each.position.partition == position.partition)
-            .mapToLong(each -> each.offset);
     LongStream seen = audited.values().stream().mapToLong(each -> each.getOrDefault(position, -1L));
     Checks.require(
-        LongStream.concat(sent, seen).anyMatch(each -> each >= offset),
+        LongStream.concat(sentOffsets(position), seen).anyMatch(each -> each >= offset),
         () ->
             "%s is at offset %d in the mirror, which it has never reached"
                 .formatted(position, offset));
+  }
+
+  /// The offsets that a group has tried to commit. A commit has only the name of its topic, so it
+  /// may arrive at any topic that has had that name.
+  private LongStream sentOffsets(Position position) {
+    Set<Uuid> topicIds = new TreeSet<>(List.of(Uuid.ZERO, position.topicId));
+    namesakes(ledger.topic(position.topicId)).forEach(each -> topicIds.add(each.id));
+    return commits.stream()
+        .filter(each -> each.position.group.equals(position.group))
+        .filter(each -> each.position.partition == position.partition)
+        .filter(each -> topicIds.contains(each.position.topicId))
+        .mapToLong(each -> each.offset);
+  }
+
+  /// An undelete and old disks bring earlier commits back. Only a restore makes new offsets.
+  private void checkOrigin(Position position, long offset) {
+    Checks.require(
+        sentOffsets(position).anyMatch(each -> each == offset)
+            || mayBeFromRestore(position, offset),
+        () -> "%s is at offset %d, which nobody has committed".formatted(position, offset));
+  }
+
+  /// A restore moves a group back to the end of the restored log, or resets it to the start.
+  private boolean mayBeFromRestore(Position position, long offset) {
+    boolean mayBeBeyond = sentOffsets(position).anyMatch(each -> each > offset);
+    for (RestoreNotes restore : restores) {
+      OffsetRange range = restore.restored().of(position.topicId, position.partition);
+      // Retention may have moved the start before the range was noted.
+      boolean isStart =
+          restore.isReset(position.group, ledger.topic(position.topicId)) && offset <= range.from();
+      if (isStart || (mayBeBeyond && offset == range.to())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// The last acknowledged commit counts, or one that may have overtaken it.
@@ -178,7 +220,10 @@ public final class GroupAudit {
     TopicLedger topic = ledger.topic(position.topicId);
     Map<Integer, Long> own = processed.getOrDefault(position.group, Map.of());
     long namesakeEnd =
-        namesakes(topic).mapToLong(each -> each.maxEnd(position.partition)).max().orElse(0);
+        namesakes(topic)
+            .mapToLong(each -> maxOffset(new Position(position.group, each.id, position.partition)))
+            .max()
+            .orElse(0);
     for (Entry entry : topic.due(position.partition, 0, offset)) {
       if (!own.containsKey(entry.id)) {
         ledger
@@ -198,6 +243,28 @@ public final class GroupAudit {
                         .formatted(position.group, offset, entry));
       }
     }
+  }
+
+  /// An offset that a group has never passed. After what it has processed or committed, a member
+  /// moves over markers and removed records unseen, but not over a record that has to be there.
+  private long maxOffset(Position position) {
+    TopicLedger topic = ledger.topic(position.topicId);
+    LongStream read =
+        everProcessed.getOrDefault(position.group, Set.of()).stream()
+            .map(ledger::entry)
+            .filter(each -> each.topic == topic && each.partition == position.partition)
+            .mapToLong(each -> each.offset + 1);
+    LongStream sent =
+        commits.stream()
+            .filter(each -> each.position.equals(position))
+            .mapToLong(each -> each.offset);
+    long known = LongStream.concat(read, sent).max().orElse(0);
+    long end = topic.maxEnd(position.partition);
+    return topic.due(position.partition, known, end).stream()
+        .filter(each -> !topic.mayBeGone(each, ledger.latestMs()))
+        .mapToLong(each -> each.offset)
+        .min()
+        .orElse(end);
   }
 
   private Stream<TopicLedger> namesakes(TopicLedger topic) {
@@ -282,6 +349,9 @@ public final class GroupAudit {
         .filter(each -> each.acknowledgedNanos >= rewind.nanos())
         .forEach(each -> each.acknowledgedNanos = Entry.NEVER);
     notes = rewind.notes();
+    if (rewind.isRestore()) {
+      restores.add(notes);
+    }
     rewoundNanos = ledger.nanos();
     sealedEnd = 0;
     recent = Span.open(ledger.nanos(), 0);

@@ -36,6 +36,7 @@ public final class Ledger {
 
   private ClusterImage watched = ClusterImage.EMPTY;
   private boolean isRewinding;
+  private long latestMs;
 
   public Ledger(LongSupplier nanos) {
     this.nanos = nanos;
@@ -43,6 +44,15 @@ public final class Ledger {
 
   long nanos() {
     return nanos.getAsLong();
+  }
+
+  /// The latest time that any node had seen when a topic was last read.
+  long latestMs() {
+    return latestMs;
+  }
+
+  void noteTime(long nodeMs) {
+    latestMs = Math.max(latestMs, nodeMs);
   }
 
   public Excuses excuses() {

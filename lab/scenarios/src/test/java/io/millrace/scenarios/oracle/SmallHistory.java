@@ -57,21 +57,32 @@ final class SmallHistory {
     append(offset + 2, "u" + offset).dueNanos = nanos;
   }
 
-  /// Sends a record that may or may not be in the log.
-  void sendWithoutResponse(String key) {
-    var _ = send(key);
+  /// Acknowledges records in another topic of the same name.
+  TopicLedger writeNamesake(int records) {
+    TopicLedger other = ledger.open(new Uuid(2, 2), topic.name);
+    for (int offset = 0; offset < records; offset++) {
+      Entry entry = send(other, "n" + offset);
+      other.place(entry, 0, offset);
+      entry.dueNanos = nanos;
+    }
+    return other;
   }
 
-  private Entry send(String key) {
+  /// Sends a record that may or may not be in the log.
+  void sendWithoutResponse(String key) {
+    var _ = send(topic, key);
+  }
+
+  private Entry send(TopicLedger target, String key) {
     Entry entry =
         ledger.add(key.replace("-", ""), key.startsWith("-"), nanos / 1_000_000, new ArrayList<>());
-    entry.topic = topic;
-    topic.entries.add(entry);
+    entry.topic = target;
+    target.entries.add(entry);
     return entry;
   }
 
   private Entry append(long offset, String key) {
-    Entry entry = send(key);
+    Entry entry = send(topic, key);
     topic.place(entry, 0, offset);
     log.put(offset, entry);
     return entry;

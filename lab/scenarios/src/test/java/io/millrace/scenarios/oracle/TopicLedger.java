@@ -263,6 +263,19 @@ public final class TopicLedger {
     return Optional.ofNullable(entry.excuse).or(() -> loss(entry));
   }
 
+  /// Whether a record may be absent, also in a topic that was deleted before an audit could read
+  /// it.
+  boolean mayBeGone(Entry entry, long latestMs) {
+    return knownExcuse(entry).isPresent()
+        || expiry(entry, 0, latestMs).isPresent()
+        || mayBeCompacted(entry);
+  }
+
+  /// Whether compaction may have removed a record at any time.
+  boolean mayBeCompacted(Entry entry) {
+    return mayHaveCompacted && (entry.isTombstone || successors(entry).findAny().isPresent());
+  }
+
   /// Frees the offsets of the partitions that a rewind has removed. They may be added again.
   void abandonFrom(int partition) {
     entries.stream()
