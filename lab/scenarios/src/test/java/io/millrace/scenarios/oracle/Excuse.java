@@ -35,6 +35,8 @@ public enum Excuse {
   /// A table has passed the record after `backup skip-lost` had named it. Its object has returned
   /// since.
   GIVEN_UP,
+  /// A record between two rows may be deleted, and the table counts one more missed offset for it.
+  COUNTED_BY_TABLE,
   /// A group reads the record again, because its last commit is reported as lost.
   LOST_COMMIT,
   /// A restore has said that this group reads this topic from its start.

@@ -197,6 +197,16 @@ final class ExcusesTest {
                     history.reportLost("keyed0", 1);
                     checkTableWithout(history, hasBug ? 1 : 0);
                   }));
+      case COUNTED_BY_TABLE ->
+          List.of(
+              new Case(
+                  "table",
+                  "has skipped",
+                  (history, hasBug) -> skipRows(history, 3, hasBug ? 2 : 1, 1)),
+              new Case(
+                  "table",
+                  "was in its topic",
+                  (history, hasBug) -> skipRows(history, 2, hasBug ? 2 : 1, 2)));
       case LOST_COMMIT ->
           List.of(
               new Case(
@@ -363,13 +373,24 @@ final class ExcusesTest {
     history.without(missing, 3).settle();
   }
 
+  /// A table lacks the rows from offset 1 to `last`, and its topic the first three records.
+  private static void skipRows(SmallHistory history, long trimmedTo, long last, long counted) {
+    history.write("d");
+    history.topic.partition(0).trimmedTo = trimmedTo;
+    tableWithout(history, 1, last).checkComplete(history.without(0, 1, 2), counted);
+  }
+
   private static void checkTableWithout(SmallHistory history, long... offsets) {
+    tableWithout(history, offsets).checkComplete(history.without(), 0);
+  }
+
+  private static TableAudit tableWithout(SmallHistory history, long... offsets) {
     TableAudit table = table(history);
     table.checkRows(
         history.recordsWithout(offsets).stream()
             .map(each -> history.row(each.offset(), each.offset()))
             .toList());
-    table.checkComplete(history.without());
+    return table;
   }
 
   private static TableAudit table(SmallHistory history) {
@@ -522,7 +543,7 @@ final class ExcusesTest {
     TableAudit table = table(history);
     table.checkRows(List.of(history.row(1, 0), history.row(2, 2)));
 
-    assertThatThrownBy(() -> table.checkComplete(history.without(0, 1)))
+    assertThatThrownBy(() -> table.checkComplete(history.without(0, 1), 0))
         .hasMessageContaining("another offset");
   }
 

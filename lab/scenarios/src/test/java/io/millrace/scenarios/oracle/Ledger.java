@@ -37,6 +37,7 @@ public final class Ledger {
   private ClusterImage watched = ClusterImage.EMPTY;
   private boolean isRewinding;
   private long latestMs;
+  private int firstIdAfterRewind;
 
   public Ledger(LongSupplier nanos) {
     this.nanos = nanos;
@@ -274,7 +275,12 @@ public final class Ledger {
     watch(site);
   }
 
+  boolean isFromBeforeRewind(Entry entry) {
+    return entry.id < firstIdAfterRewind;
+  }
+
   void release(Rewind rewind) {
+    firstIdAfterRewind = size();
     for (TopicLedger topic : topics.values()) {
       topic.partitions().forEach(each -> each.closeCuts(nanos()));
       topic.entries.stream()

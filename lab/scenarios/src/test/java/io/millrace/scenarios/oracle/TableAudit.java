@@ -1,13 +1,15 @@
 package io.millrace.scenarios.oracle;
 
 import io.millrace.protocol.Uuid;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Judges one table through all audits. It has every committed record once, at its partition and
@@ -70,48 +72,19 @@ public final class TableAudit {
     rows.keySet().forEach(entry -> source.checkCommitted(NAME, entry));
   }
 
-  /// The topic's audit judges a record that has left the topic. Its excuse then covers the row too.
-  private void countMissed(Entry entry) {
-    Optional<Excuse> excuse = topic.knownExcuse(entry);
-    if (excuse.isPresent()) {
-      ledger.excuses().require(NAME, entry.id, excuse, () -> entry + " has no row");
-    }
-  }
-
   /// Compares the rows of [#checkRows] with the topic, which the table has caught up with.
-  public void checkComplete(TopicAudit source) {
+  ///
+  /// @param missedOffsets the table's count of offsets that were deleted before it had read them
+  public void checkComplete(TopicAudit source, long missedOffsets) {
     checkCommitted(source);
+    checkMissing(source, missedOffsets);
     for (Entry entry : source.present) {
       Row row = rows.get(entry);
-      Supplier<String> failure =
-          () -> "%s is in its topic, but its table has %s".formatted(entry, row);
-      if (row == null) {
-        // A replica or the backup may have a record that the leader had removed when it was read.
-        // A record that a disk had lost must get its row when it returns.
-        ledger
-            .excuses()
-            .require(
-                NAME,
-                entry.id,
-                source
-                    .removal(entry)
-                    .or(() -> topic.lostMarker(entry))
-                    .or(() -> topic.givenUp(entry))
-                    .or(
-                        () ->
-                            Optional.of(Excuse.COMPACTED_BEFORE_RESTORE)
-                                .filter(_ -> entry.wasReplacedBeforeRestore)),
-                failure);
-      } else {
-        Checks.require(row.partition == entry.partition && row.offset == entry.offset, failure);
-      }
+      Checks.require(
+          row == null || (row.partition == entry.partition && row.offset == entry.offset),
+          () -> "%s is in its topic, but its table has %s".formatted(entry, row));
     }
     List<Long> ends = source.contents.ends();
-    for (int partition = 0; partition < ends.size(); partition++) {
-      topic.due(partition, 0, ends.get(partition)).stream()
-          .filter(entry -> !source.present.contains(entry) && !rows.containsKey(entry))
-          .forEach(this::countMissed);
-    }
     rows.forEach(
         (entry, row) -> {
           if (entry.topic == topic && entry.offset >= 0 && row.offset != entry.offset) {
@@ -133,5 +106,72 @@ public final class TableAudit {
                     () -> entry + " is in its table, but beyond the end of its topic");
           }
         });
+  }
+
+  private void checkMissing(TopicAudit source, long missedOffsets) {
+    Set<Entry> missing = new LinkedHashSet<>(source.present);
+    List<Long> ends = source.contents.ends();
+    for (int partition = 0; partition < ends.size(); partition++) {
+      missing.addAll(topic.due(partition, 0, ends.get(partition)));
+    }
+    missing.removeAll(rows.keySet());
+    List<Entry> counted = new ArrayList<>();
+    for (Entry entry : missing) {
+      Optional<Excuse> excuse = absence(source, entry);
+      if (excuse.isPresent() && mustBeCounted(source, entry)) {
+        counted.add(entry);
+      } else {
+        String state = source.present.contains(entry) ? "is" : "was";
+        ledger
+            .excuses()
+            .require(
+                NAME,
+                entry.id,
+                excuse,
+                () -> "%s %s in its topic, but its table has null".formatted(entry, state));
+      }
+    }
+    Checks.require(
+        counted.size() <= missedOffsets,
+        () ->
+            "table %s counts %d missed offsets, but has skipped %s"
+                .formatted(topic, missedOffsets, counted));
+    counted.forEach(each -> ledger.excuses().count(NAME, each.id, Excuse.COUNTED_BY_TABLE));
+  }
+
+  /// Why the log may have lacked a record when the table read it.
+  private Optional<Excuse> absence(TopicAudit source, Entry entry) {
+    // A replica or the backup may have a record that the leader had removed when it was read.
+    // A record that a disk had lost must get its row when it returns.
+    return source
+        .removal(entry)
+        .or(() -> source.present.contains(entry) ? topic.lostMarker(entry) : topic.loss(entry))
+        .or(() -> topic.givenUp(entry))
+        .or(
+            () ->
+                Optional.of(Excuse.COMPACTED_BEFORE_RESTORE)
+                    .filter(_ -> entry.wasReplacedBeforeRestore));
+  }
+
+  /// Whether a table can lack a record only because the start of the log has overtaken it. It does
+  /// not count holes in the log, which a restored one may have wherever the backup was overtaken.
+  private boolean mustBeCounted(TopicAudit source, Entry entry) {
+    return isBetweenRows(entry)
+        && !ledger.isFromBeforeRewind(entry)
+        && topic.loss(entry).isEmpty()
+        && !topic.mayBeCompacted(entry)
+        && !source.mayLeaveHole(entry);
+  }
+
+  /// A table counts nothing before its first batch, and counts a gap only with the batch after it.
+  /// The row of a lost record does not show where the table began, since it may be added later.
+  private boolean isBetweenRows(Entry entry) {
+    LongSummaryStatistics offsets =
+        rows.values().stream()
+            .filter(row -> row.partition == entry.partition)
+            .mapToLong(Row::offset)
+            .filter(offset -> !topic.hasReportedLoss(entry.partition, offset, offset))
+            .summaryStatistics();
+    return offsets.getMin() < entry.offset && entry.offset < offsets.getMax();
   }
 }

@@ -198,6 +198,17 @@ public final class TopicAudit {
                     && excuse(each).isEmpty());
   }
 
+  /// Whether a record has gone since the last audit, and nothing explains that so far.
+  public boolean hasNewLoss() {
+    return topic.entries.stream()
+        .anyMatch(
+            each ->
+                each.wasPresent
+                    && each.dueNanos != Entry.NEVER
+                    && !present.contains(each)
+                    && excuse(each).isEmpty());
+  }
+
   /// Why a reader of the topic may have missed a record.
   Optional<Excuse> excuse(Entry entry) {
     return topic.loss(entry).or(() -> removal(entry));
@@ -253,7 +264,7 @@ public final class TopicAudit {
   }
 
   /// Whether a record may be gone while earlier ones of its partition are there.
-  private boolean mayLeaveHole(Entry entry) {
+  boolean mayLeaveHole(Entry entry) {
     return entry.mayLeaveHole
         || isExpiredTombstone(entry)
         || topic.mayExpireBeforeUpload(entry, contents.latestMs)

@@ -84,6 +84,10 @@ final class TablesFeature implements Feature {
           described.state().equals("detached")
               ? null
               : TopicReader.read(world, world.site(), described.topic());
+      if (contents != null && contents.hasNewLoss()) {
+        // A node may have found damage since the operator last collected its reports.
+        world.attend();
+      }
       // Reading has waited for open transactions.
       var _ = contents == null ? tables : awaitCaughtUp();
       TableRecord table = world.image().tables().byId().get(described.tableId());
@@ -99,7 +103,7 @@ final class TablesFeature implements Feature {
                 "table %s counts %d rows, but has %d"
                     .formatted(table.topic(), table.rows(), stored.rows().size()));
         if (contents != null && described.state().equals("active")) {
-          audit.checkComplete(contents);
+          audit.checkComplete(contents, table.missedOffsets());
         } else if (contents != null) {
           audit.checkCommitted(contents);
         }
