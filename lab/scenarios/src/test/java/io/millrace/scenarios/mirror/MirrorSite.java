@@ -50,6 +50,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// One of two clusters, and what its operator and its clients do. Methods that wait are called
 /// between the steps of the simulation.
@@ -326,6 +327,20 @@ public final class MirrorSite {
         Comparator.<StoredRecord<String, String>>comparingInt(StoredRecord::partition)
             .thenComparingLong(StoredRecord::offset));
     return all;
+  }
+
+  /// The last stable offsets of a topic, by partition.
+  public Map<Integer, Long> stableEnds(String topic) {
+    Map<Integer, Long> ends = new TreeMap<>();
+    run(
+        client -> {
+          var view = client.describe(topic);
+          client
+              .offsets()
+              .stable(IntStream.range(0, view.partitions().size()).mapToObj(view::named).toList())
+              .forEach((partition, end) -> ends.put(partition.partition(), end));
+        });
+    return ends;
   }
 
   /// The committed records as `offset=value`.

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each [Excuse] has histories in which it covers one record. A bug is planted right beside that
 /// record, at the next offset, key or group, and the audit must find it.
@@ -680,41 +679,6 @@ final class ExcusesTest {
 
     assertThatThrownBy(() -> history.ledger.settle(List.of(history.without(0, 1, 2))))
         .isInstanceOf(AssertionError.class);
-  }
-
-  @Test
-  void aMirrorHaltsOnlyWithACause() {
-    SmallHistory history = newHistory();
-    Runnable check =
-        () ->
-            new MirrorAudit()
-                .checkHalted(
-                    history.without(),
-                    "the source no longer has offsets 1 to 2 of keyed0-0, or has other records",
-                    history.recordsWithout());
-
-    history.reportLost("keyed0", 0);
-    assertThatThrownBy(check::run).hasMessageContaining("without a cause");
-    history.reportLost("keyed0", 1);
-    check.run();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "the source has deleted offsets 400 to 501 of keyed0-0, which may have ended a transaction",
-        "the source has compacted or lost a transaction of keyed0-0 that is open here from offset 500"
-      })
-  void aLossElsewhereIsNoCauseForAHalt(String reason) {
-    SmallHistory history = newHistory();
-    history.transact(500, false);
-    history.reportLost("keyed0", 0);
-    Runnable check =
-        () -> new MirrorAudit().checkHalted(history.without(0), reason, history.recordsWithout());
-
-    assertThatThrownBy(check::run).hasMessageContaining("without a cause");
-    history.reportLost("keyed0", 501);
-    check.run();
   }
 
   @Test

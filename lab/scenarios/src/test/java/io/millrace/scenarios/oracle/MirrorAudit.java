@@ -73,16 +73,32 @@ public final class MirrorAudit {
   }
 
   /// Checks a copy that has halted, before its operator cuts it. The history of its topic must have
-  /// a cause for the halt.
+  /// a cause for the halt, and the copy must be complete as far as it has come.
+  ///
+  /// @param stableEnds the last stable offsets of the copy by partition, from before it was read
   public void checkHalted(
-      TopicAudit source, String reason, List<StoredRecord<String, String>> copy) {
+      TopicAudit source,
+      String reason,
+      List<StoredRecord<String, String>> copy,
+      Map<Integer, Long> stableEnds) {
+    Set<Entry> copied = checkRecords(source, copy);
     Checks.require(
-        hasCause(source, reason),
+        hasCause(source, reason, copied),
         () -> "the mirror has halted %s without a cause: %s".formatted(source.topic, reason));
-    var _ = checkRecords(source, copy);
+    Map<Integer, Long> ends = new HashMap<>(stableEnds);
+    Matcher range = RANGE.matcher(reason);
+    if (range.lookingAt()) {
+      // From there on, the source may have other records than the copy.
+      ends.computeIfPresent(
+          Integer.valueOf(range.group("partition")),
+          (_, end) -> Math.min(end, Long.parseLong(range.group("first"))));
+    }
+    source.present.stream()
+        .filter(each -> each.offset < ends.getOrDefault(each.partition, 0L))
+        .forEach(each -> checkCopied(source, each, copied));
   }
 
-  private static boolean hasCause(TopicAudit source, String reason) {
+  private static boolean hasCause(TopicAudit source, String reason, Set<Entry> copied) {
     TopicLedger topic = source.topic;
     boolean hasTransactions = topic.entries.stream().anyMatch(each -> each.isTransactional);
     Matcher range = RANGE.matcher(reason);
@@ -94,15 +110,28 @@ public final class MirrorAudit {
       long first = Long.parseLong(range.group("first"));
       long last = Long.parseLong(range.group("last"));
       return reason.startsWith("the source has deleted offsets")
-          ? hasTransactions && source.mayHaveDeleted(partition, first, last)
-          : topic.hasReportedLoss(partition, first, last);
+          ? hasTransactions && source.kept(partition, first, last).findAny().isEmpty()
+          : topic.hasReportedLoss(partition, first, last)
+              && source.kept(partition, first, last).noneMatch(copied::contains);
     } else if (HaltException.isMissedMarker(reason) && open.find()) {
       return hasTransactions
           && (topic.mayHaveCompacted()
-              || topic.hasReportedLoss(
-                  Integer.parseInt(open.group(1)), Long.parseLong(open.group(2)), Long.MAX_VALUE));
+              || hasLossInTransaction(
+                  source, Integer.parseInt(open.group(1)), Long.parseLong(open.group(2))));
     }
     return reason.contains("longer than delete.retention.ms") && topic.mayHaveCompacted();
+  }
+
+  /// Whether a loss may hide the outcome of the transaction that begins at `first`. If the source
+  /// has deleted its records, any later gap may have been its marker, for all the mirror can tell.
+  private static boolean hasLossInTransaction(TopicAudit source, int partition, long first) {
+    long end =
+        source
+            .kept(partition, first, first)
+            .mapToLong(each -> source.topic.markerSpan(each).to())
+            .findAny()
+            .orElse(Long.MAX_VALUE);
+    return source.topic.hasReportedLoss(partition, first, end - 1);
   }
 
   /// Checks the records of a copy by themselves. Returns those that are at their offsets.
@@ -139,19 +168,23 @@ public final class MirrorAudit {
 
   /// Checks a copy that has caught up.
   public void check(TopicAudit source, List<StoredRecord<String, String>> copy) {
-    Excuses excuses = source.ledger.excuses();
     Set<Entry> copied = checkRecords(source, copy);
-    for (Entry entry : source.present) {
-      source.removal(entry).ifPresent(excuse -> removed.putIfAbsent(entry, excuse));
-      if (!copied.contains(entry)) {
-        excuses.require(
-            NAME,
-            entry.id,
-            source.topic.loss(entry).or(() -> Optional.ofNullable(removed.get(entry))),
-            () -> "the mirror lacks " + entry);
-      }
-    }
+    source.present.forEach(each -> checkCopied(source, each, copied));
     checkDeletedKeys(source, copied);
+  }
+
+  private void checkCopied(TopicAudit source, Entry entry, Set<Entry> copied) {
+    source.removal(entry).ifPresent(excuse -> removed.putIfAbsent(entry, excuse));
+    if (!copied.contains(entry)) {
+      source
+          .ledger
+          .excuses()
+          .require(
+              NAME,
+              entry.id,
+              source.topic.loss(entry).or(() -> Optional.ofNullable(removed.get(entry))),
+              () -> "the mirror lacks " + entry);
+    }
   }
 
   /// A tombstone may expire in the copy, but only after the values before it.

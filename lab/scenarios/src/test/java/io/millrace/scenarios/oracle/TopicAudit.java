@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Judges the committed records of one topic, as a cluster serves them:
 ///
@@ -187,10 +188,10 @@ public final class TopicAudit {
     }
   }
 
-  /// Whether each record in a range of offsets is gone, which [#settle] judges, or may be gone.
-  boolean mayHaveDeleted(int partition, long first, long last) {
+  /// The records in a range of offsets that are there, and that no reader may have missed.
+  Stream<Entry> kept(int partition, long first, long last) {
     return present.stream()
-        .noneMatch(
+        .filter(
             each ->
                 each.partition == partition
                     && each.offset >= first

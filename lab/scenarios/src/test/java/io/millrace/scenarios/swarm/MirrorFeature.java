@@ -128,9 +128,10 @@ final class MirrorFeature implements Feature {
 
   private void checkHalted(MirrorSite copy, DescribedMirrorTopic topic) {
     if (world.topics("").contains(topic.name())) {
+      Map<Integer, Long> stableEnds = copy.stableEnds(topic.name());
       List<StoredRecord<String, String>> copied = copy.records(topic.name());
       audit.checkHalted(
-          TopicReader.read(world, world.site(), topic.name()), topic.problem(), copied);
+          TopicReader.read(world, world.site(), topic.name()), topic.problem(), copied, stableEnds);
     }
   }
 
