@@ -104,7 +104,7 @@ final class DamageFeature implements Feature {
     }
     Runnable undo =
         isUnreadable
-            ? () -> disk.tamper(file, disk.content(file))
+            ? () -> disk.content(file).ifPresent(bytes -> disk.tamper(file, Optional.of(bytes)))
             : () -> flip(disk, file, position);
     damage = new Damage(node, file, node.host().deaths(), undo);
   }
