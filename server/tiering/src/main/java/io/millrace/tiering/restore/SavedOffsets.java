@@ -27,11 +27,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the offsets of groups from the backup of the coordinators' topics. Members, and what a
@@ -51,9 +49,6 @@ final class SavedOffsets {
   /// The topics that are restored. A deleted one may have had the name of one of them.
   private final Map<Uuid, String> names = new HashMap<>();
 
-  /// The keys with only later commits, whose earlier ones compaction may have removed.
-  private final Set<Key> uncertain = new HashSet<>();
-
   /// When the last extent with gaps so far was written. Only records from before then can have
   /// replaced others in it.
   private long compactedMs;
@@ -61,7 +56,9 @@ final class SavedOffsets {
   private record Key(String group, boolean isShareGroup, String topic, int partition) {}
 
   /// @param topicId zero if the commit does not say
-  private record Value(long offset, String metadata, Uuid topicId) {}
+  /// @param isUncertain whether its key has only later commits, and compaction may have removed the
+  ///   earlier ones
+  private record Value(long offset, String metadata, Uuid topicId, boolean isUncertain) {}
 
   SavedOffsets(Backup backup) {
     this.backup = backup;
@@ -77,36 +74,54 @@ final class SavedOffsets {
     Map<String, RestorePlan.RestoredTopic> byName = new HashMap<>();
     topics.forEach(each -> byName.put(each.topic().name(), each));
     List<RestoredOffset> offsets = new ArrayList<>();
+    underRestoredNames()
+        .forEach(
+            (key, value) -> {
+              RestorePlan.RestoredTopic topic = byName.get(key.topic);
+              if (topic != null && key.partition < topic.partitions().size() && value.offset >= 0) {
+                PartitionArchive restored = topic.partitions().get(key.partition);
+                if (value.isUncertain) {
+                  backup
+                      .findings()
+                      .gap(
+                          "Group '%s' reads topic '%s' from its start: the backup no longer has the group's offsets of that time"
+                              .formatted(key.group, key.topic));
+                }
+                offsets.add(
+                    RestoredOffset.builder()
+                        .groupId(key.group)
+                        .isShareGroup(key.isShareGroup)
+                        .topic(key.topic)
+                        .partition(key.partition)
+                        .offset(
+                            value.isUncertain
+                                ? restored.start()
+                                : Math.min(value.offset, restored.restored().end()))
+                        .metadata(value.metadata)
+                        .build());
+              }
+            });
+    return offsets;
+  }
+
+  /// A topic may have been in the trash at the restored time, or have had another name. Its offsets
+  /// are then stored under another name too.
+  private Map<Key, Value> underRestoredNames() {
+    Map<Key, Value> renamed = new LinkedHashMap<>();
     values.forEach(
         (key, value) -> {
-          RestorePlan.RestoredTopic topic = byName.get(key.topic);
-          if (topic != null
-              && key.partition < topic.partitions().size()
-              && value.offset >= 0
-              && (value.topicId.isZero() || value.topicId.equals(topic.topic().id()))) {
-            PartitionArchive restored = topic.partitions().get(key.partition);
-            if (uncertain.contains(key)) {
-              backup
-                  .findings()
-                  .gap(
-                      "Group '%s' reads topic '%s' from its start: the backup no longer has the group's offsets of that time"
-                          .formatted(key.group, key.topic));
-            }
-            offsets.add(
-                RestoredOffset.builder()
-                    .groupId(key.group)
-                    .isShareGroup(key.isShareGroup)
-                    .topic(key.topic)
-                    .partition(key.partition)
-                    .offset(
-                        uncertain.contains(key)
-                            ? restored.start()
-                            : Math.min(value.offset, restored.restored().end()))
-                    .metadata(value.metadata)
-                    .build());
+          String name = value.topicId.isZero() ? key.topic : names.get(value.topicId);
+          if (name != null) {
+            renamed.merge(
+                new Key(key.group, key.isShareGroup, name, key.partition),
+                value,
+                (other, own) ->
+                    other.isUncertain || (!own.isUncertain && name.equals(key.topic))
+                        ? own
+                        : other);
           }
         });
-    return offsets;
+    return renamed;
   }
 
   private void replay(String name, RecordSchemas schemas) throws IOException, InterruptedException {
@@ -187,11 +202,8 @@ final class SavedOffsets {
     Key key = type > 1 ? null : keyOf(schemas.readKey(type, new MessageReader(rawKey.slice())));
     if (key == null || (lateMs >= 0 && (values.containsKey(key) || lateMs > compactedMs))) {
       return;
-    } else if (lateMs >= 0) {
-      uncertain.add(key);
-    } else {
-      uncertain.remove(key);
     }
+    boolean isLate = lateMs >= 0;
     if (rawValue == null) {
       values.remove(key);
       shareStates.remove(key);
@@ -200,12 +212,12 @@ final class SavedOffsets {
     short version = rawValue.getShort();
     ApiMessage value = schemas.readValue(type, version, new MessageReader(rawValue.slice()));
     if (value instanceof OffsetCommitValue commit) {
-      values.put(key, new Value(commit.offset(), commit.metadata(), commit.topicId()));
+      values.put(key, new Value(commit.offset(), commit.metadata(), commit.topicId(), isLate));
     } else if (value instanceof LegacyOffsetCommitValue commit) {
-      values.put(key, new Value(commit.offset(), commit.metadata(), Uuid.ZERO));
+      values.put(key, new Value(commit.offset(), commit.metadata(), Uuid.ZERO, isLate));
     } else {
       long start = shareStates.computeIfAbsent(key, _ -> new ShareStartReplay()).apply(value);
-      values.put(key, new Value(start, "", Uuid.ZERO));
+      values.put(key, new Value(start, "", Uuid.ZERO, isLate));
     }
   }
 

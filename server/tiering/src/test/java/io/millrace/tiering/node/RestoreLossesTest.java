@@ -239,6 +239,26 @@ final class RestoreLossesTest {
   }
 
   @Test
+  void offsetsFollowATopicThatWasUndeletedAfterTheWantedTime() {
+    try (StoreCluster site = new StoreCluster(1, "backup.history.ms", "1000")) {
+      site.create("plain", 1, 1, Map.of());
+      site.write("plain", 0, 5);
+      site.run(client -> client.admin().groups().seek("early", Map.of(PLAIN, 3L)));
+      site.run(client -> client.admin().topics().delete("plain"));
+      site.awaitBackup();
+      long untilMs = site.host.clock().wallMs();
+      site.pass(Duration.ofMillis(10));
+      site.run(client -> client.admin().topics().undelete("plain", "renamed"));
+      site.pass(Duration.ofSeconds(30));
+      site.replace(1);
+
+      assertThat(site.restore(untilMs).offsets())
+          .extracting(RestoredOffset::topic, RestoredOffset::offset)
+          .containsExactly(tuple("renamed", 3L));
+    }
+  }
+
+  @Test
   void aGroupThatBeganAfterTheWantedTimeHasNoOffsets() {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create("plain", 1, 1, Map.of());
