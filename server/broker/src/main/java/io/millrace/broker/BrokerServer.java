@@ -241,8 +241,6 @@ public final class BrokerServer {
     }
     connections.serveClients(
         parts, hooks, handler -> gate.apply(health.over(addresses.over(handler))));
-    log.messages().setReadiness(membership::isRegistered);
-    join.awaitVote();
     List<MetricSource> metrics = new ArrayList<>();
     parts.forEach(part -> metrics.addAll(part.metrics()));
     metrics.add(webMetrics);
@@ -250,15 +248,18 @@ public final class BrokerServer {
         new WebPasswords(host, metadata, connections.authentication()::verifyPassword, webMetrics);
     WebTokens tokens = connections.authentication().createWebTokens(webMetrics);
     closings.push(web::end);
+    if (broker.isPresent() && !web.endpoints().isEmpty()) {
+      web.admitUsers(node, metadata, connections, security, passwords, tokens, webMetrics, hooks);
+    }
+    // No step that can fail may follow: the quorum would miss the vote of a new node.
+    log.messages().setReadiness(membership::isRegistered);
+    join.awaitVote();
     web.pages()
         .begin(
             metrics,
             security.pageAccess(passwords, tokens),
             this::obstacle,
             () -> backlog(controller));
-    if (broker.isPresent() && !web.endpoints().isEmpty()) {
-      web.admitUsers(node, metadata, connections, security, passwords, tokens, webMetrics, hooks);
-    }
   }
 
   private List<Route<?>> controllerRoutes(LocalController local) {
