@@ -68,7 +68,10 @@ final class CommittedEntries {
       fail.accept(reason);
       throw reason;
     }
-    replaced.keep(own, request.getSnapshotChunk().getTotalSize());
+    // The leader offers its snapshot to every node that it adds. The engine declines an older one.
+    if (division.getRaftLog().getLastCommittedIndex() < theirs.getIndex()) {
+      replaced.keep(own, request.getSnapshotChunk().getTotalSize());
+    }
   }
 
   /// Whether two committed entries cannot be in the same log, in which terms never decrease.
