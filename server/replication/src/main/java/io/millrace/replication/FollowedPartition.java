@@ -589,7 +589,7 @@ public final class FollowedPartition implements HostedPartition {
     if (first < log.logEndOffset() && leaderStart >= log.logEndOffset()) {
       // The leader has deleted everything up to the middle of this batch. The batch is longer than
       // the one that an earlier leader had written at this offset.
-      replica.resetTo(leaderStart);
+      replica.resetTo(leaderStart, log.reshaping().producersBelow(first, Integer.MAX_VALUE));
     }
     log.append(
         buffer.bytes(), leaderEpoch, AppendOrigin.REPLICATION, VerificationGuard.NONE, flushes);

@@ -35,7 +35,9 @@ public final class LogMove {
   private final LogDirectory from;
   private final LogDirectory target;
   private final PartitionLog copy;
-  private final int restoredBefore;
+
+  /// The number of ranges that a repair had put back into the source when the copy began.
+  private volatile int restoredBefore;
 
   /// The number of truncations of the source when the copy began.
   private volatile int truncations;
@@ -78,7 +80,9 @@ public final class LogMove {
 
   /// Whether the copy has reached the end of the source at least once.
   public boolean hasCaughtUp() {
-    return hasCaughtUp && source.truncations() == truncations;
+    return hasCaughtUp
+        && source.truncations() == truncations
+        && source.damage().restored().size() == restoredBefore;
   }
 
   /// Copies some batches, about `maxBytes`. Returns their size: 0 if nothing is missing.
@@ -94,11 +98,14 @@ public final class LogMove {
 
   private int copyNext(int maxBytes) throws IOException {
     int cut = source.truncations();
-    if (cut != truncations) {
-      // The source had records that its leader does not have. That is rare, so it is not worth
+    int restored = source.damage().restored().size();
+    if (cut != truncations || restored != restoredBefore) {
+      // The source had records that its leader does not have, or has lost ones again. That is rare,
+      // so it is not worth
       // finding out which of them were copied.
       restart();
       truncations = cut;
+      restoredBefore = restored;
     }
     if (copy.logEndOffset() < source.logStartOffset()) {
       restart();
@@ -117,11 +124,13 @@ public final class LogMove {
     return batches.limit();
   }
 
-  /// Empties the copy. A tiered log knows producers whose batches are only in the store.
+  /// Empties the copy. The source knows producers whose batches are deleted, or only in the store.
   private void restart() throws IOException {
     long start = source.logStartOffset();
     Optional<ByteBuffer> producers =
-        source.remote() == null ? Optional.empty() : source.reshaping().producersAt(start);
+        source.remote() == null
+            ? source.reshaping().producersBelow(start, Integer.MAX_VALUE)
+            : source.reshaping().producersAt(start);
     // If retention has gone on meanwhile, the next step restarts the copy again.
     copy.restartAt(start, producers);
     hasCaughtUp = false;

@@ -416,7 +416,7 @@ public final class PartitionLog {
   private void beginAt(long firstOffset) throws IOException {
     long end = view.endOffset();
     if (firstOffset < end && view.startOffset() == end) {
-      truncateFullyAndStartAt(firstOffset);
+      restartAt(firstOffset, reshaping.producersBelow(firstOffset, Integer.MAX_VALUE));
     }
   }
 

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Moves of a log between two directories of a node.
 final class LogMoveTest {
@@ -160,6 +162,23 @@ final class LogMoveTest {
     assertThat(second.futureLogs()).isEmpty();
     reopen();
     assertThat(readAll(Fixture.openLog(second, SMALL_SEGMENTS), 0, 10_000)).isEqualTo(before);
+  }
+
+  /// The second start is in the middle of a batch.
+  @ParameterizedTest
+  @ValueSource(longs = {3, 5})
+  void theCopyKnowsTheProducersOfDeletedBatches(long start) throws IOException {
+    PartitionLog log = Fixture.openLog(first, SMALL_SEGMENTS);
+    append(log, ofProducer(7, 0, 0, 3));
+    append(log, batch(5, 100, 1_000));
+    log.advanceLogStartOffset(start);
+
+    PartitionLog moved = finish(LogMove.begin(log, first, second));
+
+    assertThat(append(moved, ofProducer(7, 0, 0, 3)).duplicate()).isTrue();
+    reopenAfterCrash();
+    assertThat(append(Fixture.openLog(second, SMALL_SEGMENTS), ofProducer(7, 0, 0, 3)).duplicate())
+        .isTrue();
   }
 
   @Test

@@ -228,7 +228,7 @@ final class SegmentRepairTest {
   }
 
   @Test
-  void aMoveThatHasPassedTheGapListsIt() throws Exception {
+  void aMoveThatHasPassedTheGapCopiesItAgain() throws Exception {
     damage(host.disk(), temporary.resolve("data"), 3, Damage.BYTE_CHANGED);
     assertThat(new SegmentRepair(log, OtherReplicas.NONE).run(4)).isTrue();
     try (LogDirectory target = Fixture.open(temporary.resolve("target"))) {
@@ -238,8 +238,9 @@ final class SegmentRepairTest {
       }
       repairLate();
       move.complete();
-      String report = LossReport.of(move.adopt()).orElseThrow().toText();
-      assertThat(LossReport.missingIn(report)).containsExactly(new OffsetRange(4, 5));
+      PartitionLog moved = move.adopt();
+      assertThat(Fixture.readAll(moved, 0, 1 << 20)).isEqualTo(Fixture.readAll(other, 0, 1 << 20));
+      assertThat(moved.damage().lostOffsets()).isEmpty();
     }
   }
 
