@@ -478,23 +478,30 @@ public final class LocalPartitions implements ImageListener {
     boolean isEmpty = log.logStartOffset() == log.logEndOffset();
     if ((isEmpty || log.damage().isAtBeginning()) && placement.leader() != brokerId) {
       // The log starts too late. A follower also needs the earlier records.
+      if (!isEmpty) {
+        keepSegmentsAfter(log, -1);
+      }
       replica.resetTo(0);
     } else if (placement.leader() != brokerId) {
       long lostFrom = log.damage().lostFrom();
-      // The leader may have undetected damage at these offsets.
-      log.reshaping()
-          .keepFromIfRoom(lostFrom)
-          .ifPresent(
-              kept ->
-                  LOG.warn(
-                      "{} is copied again from offset {} on. Its later segments are kept in {}, in case the leader lacks some of their records",
-                      name,
-                      lostFrom,
-                      kept));
+      keepSegmentsAfter(log, lostFrom);
       replica.truncateTo(lostFrom);
     }
     log.damage().accept();
     return true;
+  }
+
+  /// The leader may have undetected damage at these offsets.
+  private static void keepSegmentsAfter(PartitionLog log, long offset) throws IOException {
+    log.reshaping()
+        .keepFromIfRoom(offset)
+        .ifPresent(
+            kept ->
+                LOG.warn(
+                    "{} is copied again from offset {} on. Its later segments are kept in {}, in case the leader lacks some of their records",
+                    log.partition(),
+                    Math.max(0, offset),
+                    kept));
   }
 
   /// The directory of a replica. Empty if the directory cannot be used, or not yet.

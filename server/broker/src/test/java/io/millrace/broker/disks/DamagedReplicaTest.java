@@ -332,6 +332,22 @@ class DamagedReplicaTest {
         .endsWith("-truncated/" + lost.getFileName());
   }
 
+  @Test
+  void aFollowerWithoutItsFirstSegmentKeepsTheOthers() throws IOException {
+    Node follower = cluster.node(partition().replicas().getLast());
+    follower.stop();
+    simulation.runUntil(() -> !follower.host().isUp(), LIMIT);
+    follower.host().restart();
+    List<Path> before = segments(follower.host().disk());
+    follower.host().disk().tamper(before.getFirst(), Optional.empty());
+
+    follower.start();
+    simulation.runUntil(cluster::isWhole, LIMIT);
+
+    assertThat(follower.host().disk().files(DATA))
+        .anyMatch(file -> file.toString().endsWith("-truncated/" + before.get(1).getFileName()));
+  }
+
   /// Nothing would ever use it again.
   @Test
   void oneThatWasGivenToAnotherMeanwhileIsDeleted() throws IOException {
