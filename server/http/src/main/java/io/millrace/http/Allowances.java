@@ -26,6 +26,7 @@ final class Allowances {
   private final HttpLimits limits;
   private final RateLimit rate;
   private final Semaphore streams;
+  private final UnreadResponses responses;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition freed = lock.newCondition();
 
@@ -48,6 +49,11 @@ final class Allowances {
     this.limits = limits;
     this.rate = new RateLimit(clock, limits.requestsPerSecond(), Duration.ofSeconds(1));
     this.streams = new Semaphore(maxStreams());
+    this.responses = new UnreadResponses(limits.memoryBytes());
+  }
+
+  UnreadResponses responses() {
+    return responses;
   }
 
   private int maxStreams() {

@@ -23,6 +23,7 @@ final class PeerSocket extends Socket {
   /// A client has stalled if it takes longer than [#STALL] for this much.
   private static final int PROGRESS_BYTES = 16 << 10;
 
+  private static final int WRITE_BYTES = 64 << 10;
   private static final Duration STALL = Duration.ofSeconds(1);
 
   private final Net.Connection connection;
@@ -144,7 +145,12 @@ final class PeerSocket extends Socket {
         restartPatience(HttpLimits.PATIENCE);
         isWaiting = true;
         try {
-          connection.write(ByteBuffer.wrap(bytes, from, length));
+          // In pieces, so that a client that reads slowly does not look stalled.
+          for (int done = 0; done < length; done += WRITE_BYTES) {
+            callNanos = clock.nanos();
+            connection.write(
+                ByteBuffer.wrap(bytes, from + done, Math.min(WRITE_BYTES, length - done)));
+          }
         } finally {
           isWaiting = false;
         }

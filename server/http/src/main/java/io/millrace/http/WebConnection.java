@@ -219,6 +219,7 @@ final class WebConnection implements HttpServerRequestHandler {
       }
     } finally {
       body.release();
+      allowances.responses().remove(socket);
       if (reply.isLongLived()) {
         allowances.closeStream();
         watcher.noteStreams(-1);
@@ -256,6 +257,8 @@ final class WebConnection implements HttpServerRequestHandler {
       if (reply.isLongLived()) {
         allowances.openStream();
         watcher.noteStreams(1);
+      } else if (!allowances.isSmall(reply.bytes().length)) {
+        allowances.responses().add(socket, reply.bytes().length, message.getMethod().equals("GET"));
       }
       return reply;
     } catch (HttpError e) {

@@ -22,6 +22,9 @@ import org.junit.jupiter.api.Timeout;
 /// The limits of the server, as a client on a raw socket meets them.
 @Timeout(300)
 final class WebServerTest {
+  /// More than the buffers of a connection take.
+  private static final int LARGE_BYTES = 16 << 20;
+
   private final Host host = new JdkHost((_, _) -> {});
   private final Semaphore entered = new Semaphore(0);
   private final CountDownLatch released = new CountDownLatch(1);
@@ -55,6 +58,7 @@ final class WebServerTest {
         hold();
         yield HttpReply.text(HttpReply.OK, body);
       }
+      case "/large" -> HttpReply.of(HttpReply.OK, HttpReply.JSON, new byte[LARGE_BYTES]);
       case "/events" -> HttpReply.longLived("text/event-stream", _ -> hold());
       default -> HttpReply.text(HttpReply.OK, "got " + body);
     };
@@ -136,6 +140,20 @@ final class WebServerTest {
     assertThat(exchange(request("/", "Content-Length: 500\r\n") + "b".repeat(500)))
         .startsWith("HTTP/1.1 200");
     assertThat(stalled.getInputStream().readAllBytes()).isEmpty();
+  }
+
+  @Test
+  void anUnreadResponseLosesItsMemoryToOthers() throws Exception {
+    start(new HttpLimits(10, 2000, LARGE_BYTES, 1000));
+    String large = last("/large").replace("POST", "GET");
+    Socket stalled = send(large);
+    assertThat(stalled.getInputStream().read()).isEqualTo('H');
+
+    while (exchange(large).startsWith("HTTP/1.1 503")) {
+      Thread.sleep(100);
+    }
+
+    assertThat(stalled.getInputStream().readAllBytes().length).isLessThan(LARGE_BYTES);
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.millrace.client.internal.queue.QueueSettings;
 import io.millrace.client.internal.queue.Refusal;
 import io.millrace.client.internal.queue.ShareMember;
 import io.millrace.client.internal.queue.ShareSession;
+import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Clock;
@@ -164,6 +165,8 @@ public final class SessionlessQueue {
     Map<Lock, AcknowledgeType> unreadable = new LinkedHashMap<>();
     Refusal problem = Refusal.NONE;
     ClientException damage = null;
+    RecordAdmission admission = RecordAdmission.CURRENT.get();
+    long heldBytes = 0;
     for (var data :
         response.responses().stream().flatMap(each -> each.partitions().stream()).toList()) {
       problem = data.errorCode() == 0 ? problem : Refusal.of(data.errorCode(), data.errorMessage());
@@ -175,6 +178,11 @@ public final class SessionlessQueue {
       AcquiredReader.Result result =
           AcquiredReader.read(
               new QueuePartition(topic.id(), partition), batches, data.acquiredRecords());
+      heldBytes += result.bytes();
+      if (admission != null) {
+        // The sum is only charged. To refuse it would count as a failed delivery of good records.
+        var _ = admission.admit(heldBytes);
+      }
       if (result.damage() != null) {
         long first = result.held().getFirst().first;
         damage =

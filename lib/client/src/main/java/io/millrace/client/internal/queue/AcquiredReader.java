@@ -25,7 +25,8 @@ public final class AcquiredReader {
   ///
   /// @param held ascending
   /// @param damage why some of them are unreadable, and are released; null if none are
-  public record Result(List<Held> held, @Nullable String damage) {}
+  /// @param bytes the size of the records, as a [RecordAdmission] counts it
+  public record Result(List<Held> held, @Nullable String damage, long bytes) {}
 
   private final QueuePartition partition;
   private final List<ShareFetchResponse.AcquiredRecords> ranges;
@@ -78,7 +79,7 @@ public final class AcquiredReader {
       problem = "a batch is incomplete or malformed";
     }
     skipTo(Long.MAX_VALUE, problem);
-    return new Result(held, damage);
+    return new Result(held, damage, heldBytes);
   }
 
   /// Returns what is wrong with the batch; null if nothing is.
