@@ -33,6 +33,9 @@ public final class LogNames {
   /// with.
   public static final String BEGINNING_LOST = "beginning-lost";
 
+  /// Has the lost first offsets that an operator has restored. The store may begin after them.
+  public static final String BEGINNING_RESTORED = "beginning-restored";
+
   /// The file that exists while the log is being truncated.
   public static final String BEING_TRUNCATED = "being-cut";
 

@@ -8,6 +8,7 @@ import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.SegmentSalvage;
@@ -81,8 +82,11 @@ public final class RestoredSegments {
             file,
             LostOffsets.FILE);
       } else {
-        RestoredSegments log = new RestoredSegments(disk, directory, wanted);
         OffsetRange hidden = new OffsetRange(lostFrom < 0 ? startOffset : lostFrom, startOffset);
+        // Retention would delete earlier records at once, and the file may be their last copy.
+        List<OffsetRange> served =
+            LostOffsets.without(wanted, List.of(new OffsetRange(0, hidden.from())));
+        RestoredSegments log = new RestoredSegments(disk, directory, served);
         for (OffsetRange restored : log.restoreFile(file, base, hidden, isCompacted)) {
           if (lostFrom >= 0 && restored.to() > lostFrom) {
             start = Math.min(start, Math.max(lostFrom, restored.from()));
@@ -117,7 +121,10 @@ public final class RestoredSegments {
       }
     }
     if (offsets.isEmpty()) {
-      LOG.warn("{} has nothing that the log lacks, and is ignored", restored);
+      LOG.warn(
+          "{} has nothing that the log lacks, and is ignored. The log takes offsets from {} on",
+          restored,
+          hidden.from());
       return offsets;
     }
     LOG.warn(
@@ -127,9 +134,21 @@ public final class RestoredSegments {
         isCompacted
             ? ". If their keys were deleted and the tombstones have expired, these keys are back"
             : "");
+    if (!hidden.isEmpty()) {
+      noteBeginning(hidden);
+    }
     disk.delete(restored);
     disk.forceDirectory(directory);
     return offsets;
+  }
+
+  /// Earlier ranges stay, because an operator may restore a beginning in several steps.
+  private void noteBeginning(OffsetRange hidden) throws IOException {
+    Path file = directory.resolve(LogNames.BEGINNING_RESTORED);
+    SmallFile.replace(
+        disk,
+        file,
+        SmallFile.readText(disk, file).orElse("") + LostOffsets.format(List.of(hidden)));
   }
 
   /// The segments for the offsets of a file. Compaction may have joined or split them differently.

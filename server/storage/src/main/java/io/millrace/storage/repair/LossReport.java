@@ -33,20 +33,19 @@ public record LossReport(List<OffsetRange> missing, List<Path> setAside) {
   public static Optional<LossReport> of(PartitionLog log) throws IOException {
     Disk disk = log.home().host().disk();
     Optional<List<OffsetRange>> lost = LostOffsets.read(disk, log.path());
-    if (lost.isEmpty()) {
+    // Every replica lists these, also one that has never had the offsets on its disk.
+    List<OffsetRange> holes =
+        StoreHoles.of(log).stream()
+            .map(hole -> hole.within(log.firstOffset(), log.logStartOffset()))
+            .filter(hole -> !hole.isEmpty())
+            .toList();
+    if (lost.isEmpty() && holes.isEmpty()) {
       return Optional.empty();
     }
     Search search = new Search(log);
-    List<OffsetRange> holes = StoreHoles.of(log);
-    for (OffsetRange range : lost.get()) {
+    search.missing.addAll(holes);
+    for (OffsetRange range : lost.orElse(List.of())) {
       search.run(range);
-      for (OffsetRange hole : holes) {
-        long from = Math.max(log.firstOffset(), Math.max(range.from(), hole.from()));
-        long to = Math.min(log.logStartOffset(), Math.min(range.to(), hole.to()));
-        if (from < to) {
-          search.missing.add(new OffsetRange(from, to));
-        }
-      }
     }
     List<Path> setAside =
         disk.list(log.path()).stream()

@@ -1,6 +1,9 @@
 package io.millrace.storage.repair;
 
+import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
 import java.io.IOException;
@@ -24,10 +27,33 @@ public final class StoreHoles {
   /// Keeps the segments with such records as truncated records. Call before the offsets below `end`
   /// are left to the store.
   public static void keepLocalCopies(PartitionLog log, long end) throws IOException {
+    keep(log, of(log), end);
+  }
+
+  /// The same for first records that an operator has restored, although the store begins after
+  /// them. Call before the log takes the store's `start`.
+  public static void keepRestoredBeginning(PartitionLog log, long start) throws IOException {
+    List<OffsetRange> restored = restoredBelow(log, start);
+    if (!restored.isEmpty()) {
+      keep(log, restored, start);
+      log.damage().noteLost(restored);
+    }
+  }
+
+  /// The lost first offsets that an operator has restored, if they end at `start`.
+  public static List<OffsetRange> restoredBelow(PartitionLog log, long start) throws IOException {
+    return SmallFile.readText(
+            log.home().host().disk(), log.path().resolve(LogNames.BEGINNING_RESTORED))
+        .stream()
+        .flatMap(text -> LostOffsets.parse(text).stream())
+        .filter(range -> range.to() == start)
+        .toList();
+  }
+
+  private static void keep(PartitionLog log, List<OffsetRange> holes, long end) throws IOException {
     List<OffsetRange> present = new ArrayList<>();
-    for (OffsetRange hole : of(log)) {
-      present.addAll(
-          LossReport.presentIn(log, new OffsetRange(hole.from(), Math.min(hole.to(), end))));
+    for (OffsetRange hole : holes) {
+      present.addAll(LossReport.presentIn(log, hole.within(0, end)));
     }
     if (!present.isEmpty()) {
       log.reshaping()

@@ -11,6 +11,7 @@ import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
 import io.millrace.storage.producer.AppendOrigin;
+import io.millrace.storage.repair.StoreHoles;
 import io.millrace.tiering.Catalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -67,6 +68,7 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
           log.partition(),
           archive.end());
     }
+    StoreHoles.keepLocalCopies(log, archive.end());
     replica.resetTo(archive.end(), producers.get());
     return true;
   }

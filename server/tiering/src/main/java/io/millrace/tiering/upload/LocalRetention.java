@@ -66,6 +66,7 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
   private void run(PartitionLog log, RemoteLog remote, TopicPolicy policy) throws IOException {
     if (remote.startOffset() > log.logStartOffset()
         && remote.startOffset() <= log.view().committedOffset()) {
+      StoreHoles.keepRestoredBeginning(log, remote.startOffset());
       log.followLogStartOffset(remote.startOffset());
     }
     if (policy.isTiered()

@@ -83,6 +83,21 @@ record UploadPlanner(Archive catalog, boolean hasBackup, boolean isOwnershipInFo
     return isSame ? Optional.empty() : Optional.of(record);
   }
 
+  /// The change with which a backup begins again at the start of its log, if that is earlier. An
+  /// archive grows only at its end. The partition counts as not backed up until it has caught up.
+  Optional<PartitionArchiveRecord> restartChange(UploadTarget target) {
+    PartitionArchive archive = target.archiveIn(catalog);
+    long start = target.log().startOffset();
+    return start < archive.start()
+            && start >= archive.restored().end()
+            && !archive.isTiered()
+            && target.policy().followsLog()
+            && isOwnershipInForce
+        ? Optional.of(
+            target.leadership().change().keepBelow(0).startOffset(start).completeMs(0).build())
+        : Optional.empty();
+  }
+
   /// Whether a partition that is not tiered by its settings has records that a disk lacks. Only an
   /// operator may give those up, and never the restored ones.
   private static boolean needsStore(UploadTarget target, PartitionArchive archive) {

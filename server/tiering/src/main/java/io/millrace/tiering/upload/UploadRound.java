@@ -7,6 +7,8 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.controller.archive.AlterArchive;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.repair.StoreHoles;
 import io.millrace.tiering.Catalog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,6 +16,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The steps of one round. Each asks a planner with the newest catalog, and hands the jobs to the
 /// [Uploader] or the records to the controller. [Archiver] has the order of the steps.
@@ -23,21 +27,46 @@ record UploadRound(
     Rewrites rewrites,
     Uploader uploader,
     RoundTargets targets) {
+  private static final Logger LOG = LoggerFactory.getLogger(UploadRound.class);
+
   /// Commits the changes that need no store, such as retention.
   void commitBounds(long nowMs) throws IOException, InterruptedException {
     UploadPlanner planner = context.planner();
     List<MetadataRecord> changes = new ArrayList<>();
     for (RoundTargets.Led each : targets.partitions()) {
+      PartitionArchive before = each.target().archiveIn(planner.catalog());
+      // A new leader may also start earlier, only because its retention has yet to run.
+      Optional<PartitionArchiveRecord> restart =
+          planner
+              .restartChange(each.target())
+              .filter(_ -> hasRestoredBelow(each.led().log(), before.start()));
+      if (restart.isPresent()) {
+        LOG.warn(
+            "{} is uploaded again, because its first records were restored", each.led().name());
+        changes.add(restart.get());
+        continue;
+      }
       Optional<PartitionArchiveRecord> change =
           planner.boundsChange(each.target(), rewrites.progressOf(each.led()), nowMs);
       if (change.isPresent()) {
-        PartitionArchive before = each.target().archiveIn(planner.catalog());
         new LogLosses(context)
             .beforeChange(each.led(), each.target().policy(), before, change.get());
         changes.add(change.get());
       }
     }
     reports.commitAll(changes);
+  }
+
+  private static boolean hasRestoredBelow(PartitionLog log, long offset) {
+    try {
+      return !log.hangs() && !StoreHoles.restoredBelow(log, offset).isEmpty();
+    } catch (IOException e) {
+      LOG.warn(
+          "Cannot tell whether {} has restored records: {}. Retrying",
+          log.partition(),
+          e.getMessage());
+      return false;
+    }
   }
 
   /// Uploads new records until all partitions have reached their targets or failed, or until `end`.

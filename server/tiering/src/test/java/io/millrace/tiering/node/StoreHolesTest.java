@@ -7,8 +7,11 @@ import io.millrace.broker.fixture.StoreCluster;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.SimulatedDisk;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.repair.LossReport;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,13 +32,7 @@ final class StoreHolesTest {
   void aSegmentThatIsPutBackIsUploadedBeforeItLeavesTheDisk() {
     try (StoreCluster site = new StoreCluster(3)) {
       Loss loss = lose(site, 1);
-      loss.leader.stop();
-      site.pass(A_WHILE);
-      loss.leader
-          .host()
-          .disk()
-          .tamper(Path.of(loss.file + LogNames.RESTORED), Optional.of(loss.content()));
-      loss.leader.restart();
+      putBack(site, loss);
 
       assertWholeInStore(site, loss);
     }
@@ -64,6 +61,86 @@ final class StoreHolesTest {
     assertKept(1);
   }
 
+  @Test
+  void aFirstSegmentThatIsPutBackStaysOnTheDiskAndListed() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      Loss loss = lose(site, 0);
+
+      putBack(site, loss);
+      site.pass(A_WHILE);
+
+      assertThat(keptBy(loss.leader)).containsExactly(loss.content());
+      assertThat(listedBy(site, loss.leader)).containsExactly(new OffsetRange(0, 3));
+    }
+  }
+
+  @Test
+  void aBackupGetsAFirstSegmentThatIsPutBack() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      putBack(site, lose(site, 0, false));
+      site.pass(A_WHILE);
+      site.awaitBackup();
+
+      site.replace(3);
+
+      assertThat(site.restore(-1).notes()).isEmpty();
+      assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(0, 10));
+    }
+  }
+
+  @Test
+  void aFileThatIsPutBackTooLateIsNotDeleted() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      Loss loss = lose(site, 1);
+      site.set(TOPIC, "local.retention.bytes", "0");
+      site.awaitCold(TOPIC);
+
+      putBack(site, loss);
+      site.pass(A_WHILE);
+
+      assertThat(loss.leader.host().disk().content(Path.of(loss.file + LogNames.RESTORED)))
+          .isPresent();
+    }
+  }
+
+  /// A replica that has moved away relies on the list of whoever leads.
+  @Test
+  void aReplicaThatHasNotHadTheLossListsTheHole() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      Loss loss = lose(site, 1);
+      site.set(TOPIC, "local.retention.bytes", "0");
+      site.write(TOPIC, 10, 20);
+      site.awaitCold(TOPIC);
+
+      loss.follower.restart();
+      site.pass(A_WHILE);
+
+      assertThat(listedBy(site, loss.follower)).containsExactly(new OffsetRange(3, 6));
+      assertThat(keptBy(loss.follower)).hasSize(1);
+    }
+  }
+
+  private static List<OffsetRange> listedBy(StoreCluster site, SimulatedCluster.Node node) {
+    List<OffsetRange> listed = new ArrayList<>();
+    site.simulation.run(
+        node.host(),
+        "report",
+        () ->
+            listed.addAll(
+                LossReport.missingIn(LossReport.of(site.log(node, TOPIC)).orElseThrow().toText())));
+    return listed;
+  }
+
+  private static void putBack(StoreCluster site, Loss loss) {
+    loss.leader.stop();
+    site.pass(A_WHILE);
+    loss.leader
+        .host()
+        .disk()
+        .tamper(Path.of(loss.file + LogNames.RESTORED), Optional.of(loss.content()));
+    loss.leader.restart();
+  }
+
   private static void assertKept(int segment) {
     try (StoreCluster site = new StoreCluster(3)) {
       Loss loss = lose(site, segment);
@@ -81,6 +158,10 @@ final class StoreHolesTest {
   }
 
   private static Loss lose(StoreCluster site, int segment) {
+    return lose(site, segment, true);
+  }
+
+  private static Loss lose(StoreCluster site, int segment, boolean isTiered) {
     site.create(
         TOPIC,
         1,
@@ -109,7 +190,7 @@ final class StoreHolesTest {
     site.pass(A_WHILE);
     leader.host().disk().tamper(file, Optional.empty());
     leader.restart();
-    site.set(TOPIC, "backup.enable", "true", "remote.storage.enable", "true");
+    site.set(TOPIC, "backup.enable", "true", "remote.storage.enable", Boolean.toString(isTiered));
     site.await(() -> site.archive(TOPIC).end() == 10);
     assertThat(site.read(TOPIC)).hasSizeLessThan(10);
     return new Loss(leader, follower, file);
