@@ -18,6 +18,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -64,6 +65,11 @@ final class QuorumRpc implements RaftServerRpc {
 
   /// Held until the entries of a request are stored, and while the log is copied.
   private final ReentrantLock appending = new ReentrantLock();
+
+  private volatile @Nullable Declined declined;
+
+  /// The transfer of a snapshot to a node whose log is newer.
+  private record Declined(String transferId, InstallSnapshotReplyProto reply) {}
 
   /// The dependencies of this class. They cannot be parameters, because the engine creates it.
   interface Wiring {
@@ -260,6 +266,11 @@ final class QuorumRpc implements RaftServerRpc {
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
+    // The engine would send all of it, and no entries meanwhile, to a node that it adds again.
+    Declined last = declined;
+    if (last != null && last.transferId.equals(request.getSnapshotChunk().getRequestId())) {
+      return last.reply;
+    }
     if (request.getSnapshotChunk().getDone()) {
       // With it, a voter replaces its own snapshot. It could not start from a damaged one.
       pauseIfFails(
@@ -276,6 +287,9 @@ final class QuorumRpc implements RaftServerRpc {
     }
     InstallSnapshotReplyProto reply = InstallSnapshotReplyProto.parseFrom(answer);
     checkTerm(request.getServerRequest(), request.getLeaderTerm(), reply.getTerm());
+    if (reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED) {
+      declined = new Declined(request.getSnapshotChunk().getRequestId(), reply);
+    }
     return reply;
   }
 
