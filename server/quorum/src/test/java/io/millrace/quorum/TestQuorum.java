@@ -19,7 +19,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -146,11 +145,18 @@ final class TestQuorum implements AutoCloseable {
   }
 
   Node leaderAmong(Collection<Node> candidates) throws InterruptedException {
-    await("a leader", () -> candidates.stream().anyMatch(n -> n.recorder.leadingEpoch() >= 0));
-    return candidates.stream()
-        .filter(node -> node.recorder.leadingEpoch() >= 0)
-        .max((a, b) -> Integer.compare(a.recorder.leadingEpoch(), b.recorder.leadingEpoch()))
-        .orElseThrow(NoSuchElementException::new);
+    // The node may lose its lead at any moment, so it is taken within the condition.
+    List<Node> found = new ArrayList<>();
+    await(
+        "a leader",
+        () -> {
+          candidates.stream()
+              .filter(node -> node.recorder.leadingEpoch() >= 0)
+              .max((a, b) -> Integer.compare(a.recorder.leadingEpoch(), b.recorder.leadingEpoch()))
+              .ifPresent(found::add);
+          return !found.isEmpty();
+        });
+    return found.getFirst();
   }
 
   void await(String what, BooleanSupplier condition) throws InterruptedException {
