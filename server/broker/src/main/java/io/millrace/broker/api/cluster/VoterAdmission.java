@@ -21,6 +21,7 @@ record VoterAdmission(LocalController controller) {
   void add(Quorum.Voter voter, Deadline deadline)
       throws CommandFailedException, InterruptedException {
     int id = voter.nodeId();
+    refuseRemoved(latestImage(deadline), id, Uuid.ZERO);
     if (!isInQuorum(id)
         && persists(image -> isOnlyABroker(image, id), deadline)
         && !isInQuorum(id)) {
@@ -28,7 +29,6 @@ record VoterAdmission(LocalController controller) {
           "Node %d is a running broker, and no controller. Restart it with both roles, or give the new node a node.id of its own"
               .formatted(id));
     }
-    refuseRemoved(controller.metadata().committed(), id, Uuid.ZERO);
     controller
         .runtime()
         .quorum()
@@ -40,9 +40,7 @@ record VoterAdmission(LocalController controller) {
     int id = voter.nodeId();
     // Commands are decided in turn: this one sees an earlier removal, and a later removal sees this
     // addition.
-    ClusterImage latest =
-        controller.runtime().submit(situation -> Decision.unchanged(situation.image()), deadline);
-    refuseRemoved(latest, id, candidate.directoryId());
+    refuseRemoved(latestImage(deadline), id, candidate.directoryId());
     // A node without metadata cannot be the running broker of its id, whatever addresses they have.
     // That broker would lose its place in the quorum, and so its metadata.
     if (candidate.isEmpty() && persists(image -> isRunning(image, id), deadline)) {
@@ -50,6 +48,14 @@ record VoterAdmission(LocalController controller) {
           "Node %d is a running broker, but the node at %s:%d has a new directory. Give that one a node.id of its own, or try again if the broker has just stopped"
               .formatted(id, voter.host(), voter.port()));
     }
+  }
+
+  /// Throws unless this node leads: the metadata of another may be out of date.
+  private ClusterImage latestImage(Deadline deadline)
+      throws CommandFailedException, InterruptedException {
+    return controller
+        .runtime()
+        .submit(situation -> Decision.unchanged(situation.image()), deadline);
   }
 
   private static void refuseRemoved(ClusterImage image, int id, Uuid directoryId)
