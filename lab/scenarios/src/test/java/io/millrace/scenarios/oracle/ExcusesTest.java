@@ -157,14 +157,8 @@ final class ExcusesTest {
       case NOT_UPLOADED ->
           List.of(
               new Case(
-                  "topic",
-                  LOST,
-                  (history, hasBug) -> {
-                    history.ledger.release(
-                        history.restoreBefore(
-                            2, 1, "Topic 'keyed0' has only the records that were uploaded"));
-                    history.without(hasBug ? 0 : 1, 1, 2).settle();
-                  }));
+                  "topic", LOST, (history, hasBug) -> restorePartly(history, hasBug ? 0 : 1, true)),
+              new Case("topic", LOST, (history, hasBug) -> restorePartly(history, 1, !hasBug)));
       case COMPACTED_BEFORE_RESTORE ->
           List.of(
               new Case(
@@ -221,17 +215,8 @@ final class ExcusesTest {
               new Case(
                   "group",
                   BACK,
-                  (history, hasBug) -> {
-                    GroupAudit groups = groupAtOffset2(history);
-                    history.write("d", "e");
-                    groups.onRewind(
-                        history.restoreBefore(
-                            4,
-                            4,
-                            "Group '%s' reads topic 'keyed0' from its start"
-                                .formatted(hasBug ? "other" : "g")));
-                    check(groups, history, 1);
-                  }));
+                  (history, hasBug) -> resetByRestore(history, hasBug ? "other" : "g", true)),
+              new Case("group", BACK, (history, hasBug) -> resetByRestore(history, "g", !hasBug)));
       case NAMESAKE ->
           List.of(
               new Case(
@@ -425,6 +410,25 @@ final class ExcusesTest {
     }
     check(groups, history, 2);
     return groups;
+  }
+
+  private static void resetByRestore(SmallHistory history, String named, boolean commitsLater) {
+    GroupAudit groups = groupAtOffset2(history);
+    history.write("d", "e");
+    if (commitsLater) {
+      var _ = groups.onCommit(position(history), 3, Span.open(history.ledger.nanos(), 12));
+    }
+    groups.onRewind(
+        history.restoreBefore(
+            4, 4, "Group '%s' reads topic 'keyed0' from its start".formatted(named)));
+    check(groups, history, 1);
+  }
+
+  private static void restorePartly(SmallHistory history, long missing, boolean wasPaused) {
+    history.topic.mayHavePausedUploads = wasPaused;
+    history.ledger.release(
+        history.restoreBefore(2, 1, "Topic 'keyed0' has only the records that were uploaded"));
+    history.without(missing, 1, 2).settle();
   }
 
   private static GroupAudit.Position position(SmallHistory history) {

@@ -43,6 +43,9 @@ public final class GroupAudit {
   /// The part of the coordinator's log that was written since the last audit or restore.
   private Span recent = Span.open(0, 0);
 
+  /// The groups whose offsets may have been written after the time of the last rewind.
+  private final Set<String> lateGroups = new TreeSet<>();
+
   private long rewoundNanos;
 
   /// Compaction may have removed the commits below this offset of the coordinator's log.
@@ -295,7 +298,10 @@ public final class GroupAudit {
   }
 
   private Optional<Excuse> setback(Position position, long offset, Predicate<Commit> matters) {
-    if (notes.isReset(position.group, ledger.topic(position.topicId))) {
+    TopicLedger topic = ledger.topic(position.topicId);
+    // Only a later record lets compaction remove an offset. A deletion writes such records too.
+    if (notes.isReset(position.group, topic)
+        && (lateGroups.contains(position.group) || topic.mayBeDeleted)) {
       return Optional.of(Excuse.RESET_BY_RESTORE);
     }
     return offset >= intactOffset(position) && mayHaveLostLastCommit(position, matters)
@@ -348,6 +354,15 @@ public final class GroupAudit {
     commits.stream()
         .filter(each -> each.acknowledgedNanos >= rewind.nanos())
         .forEach(each -> each.acknowledgedNanos = Entry.NEVER);
+    lateGroups.clear();
+    // A commit without a response has arrived by the next audit, as have those of a restore.
+    long settledNanos = audited.isEmpty() ? 0 : audited.lastKey();
+    commits.stream()
+        .filter(
+            each ->
+                rewoundNanos > settledNanos
+                    || (each.acknowledgedNanos == Entry.NEVER && each.span.nanos() >= settledNanos))
+        .forEach(each -> lateGroups.add(each.position.group));
     notes = rewind.notes();
     if (rewind.isRestore()) {
       restores.add(notes);

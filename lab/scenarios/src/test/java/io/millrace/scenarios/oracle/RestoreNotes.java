@@ -5,7 +5,8 @@ import io.millrace.storage.file.OffsetRange;
 import java.util.List;
 import java.util.Optional;
 
-/// What a restore has told the operator, and the records that this excuses.
+/// What a restore has told the operator, and the records that this excuses. A note counts only if
+/// the history has a cause for it.
 ///
 /// @param restored the offsets that the backup has of each partition
 public record RestoreNotes(List<String> lines, Ranges restored) {
@@ -25,7 +26,7 @@ public record RestoreNotes(List<String> lines, Ranges restored) {
   }
 
   public boolean isLeftOut(TopicLedger topic) {
-    return has(topic, "is not restored");
+    return topic.mayBeDeleted && has(topic, "is not restored");
   }
 
   boolean isReset(String group, TopicLedger topic) {
@@ -35,7 +36,7 @@ public record RestoreNotes(List<String> lines, Ranges restored) {
 
   /// @param horizonNanos the restored time
   Optional<Excuse> excuse(TopicLedger topic, Entry entry, long horizonNanos) {
-    if (has(topic, "has only the records")) {
+    if ((topic.mayBeDeleted || topic.mayHavePausedUploads) && has(topic, "has only the records")) {
       OffsetRange range = restored.of(topic.id, entry.partition);
       long end = range.to();
       // Without its backup, a topic that is not tiered also loses what was uploaded before.

@@ -49,6 +49,10 @@ public final class TopicLedger {
   public boolean mayBeUndeleted;
 
   private final Map<Integer, PartitionLedger> partitions = new TreeMap<>();
+
+  /// Whether a setting has ever turned its uploads off.
+  boolean mayHavePausedUploads;
+
   private boolean mayCompact;
   private boolean mayHaveCompacted;
   private long tombstoneMs = Long.MAX_VALUE;
@@ -141,6 +145,8 @@ public final class TopicLedger {
   void apply(Config config) {
     List<String> policy = config.get(TopicKeys.CLEANUP_POLICY);
     mayCompact |= policy.contains("compact") && !config.get(TopicKeys.REMOTE_STORAGE_ENABLE);
+    mayHavePausedUploads |=
+        config.get(TopicKeys.REMOTE_LOG_COPY_DISABLE) || !config.get(TopicKeys.BACKUP_ENABLE);
     mayHaveCompacted |= policy.contains("compact");
     tombstoneMs = lower(tombstoneMs, config.get(TopicKeys.DELETE_RETENTION_MS));
     if (policy.contains("delete")) {
