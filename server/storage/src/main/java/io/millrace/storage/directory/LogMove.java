@@ -2,7 +2,9 @@ package io.millrace.storage.directory;
 
 import io.millrace.host.DiskFullException;
 import io.millrace.storage.checkpoint.StartOffset;
+import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
@@ -197,6 +199,15 @@ public final class LogMove {
     if (copy.logStartOffset() > copy.view().segments().first().baseOffset()) {
       // No checkpoint has the copy until after its rename.
       StartOffset.write(target.home().host().disk(), copy.path(), copy.logStartOffset());
+    }
+    Optional<String> beginning =
+        SmallFile.readText(
+            source.home().host().disk(), source.path().resolve(LogNames.BEGINNING_RESTORED));
+    if (beginning.isPresent()) {
+      SmallFile.replace(
+          target.home().host().disk(),
+          copy.path().resolve(LogNames.BEGINNING_RESTORED),
+          beginning.get());
     }
     List<OffsetRange> lost = new ArrayList<>(source.damage().lostOffsets());
     // The copy may have passed these offsets before the source had them again.

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -40,6 +41,9 @@ public final class TruncatedRecords {
   private final Disk disk;
   private final Path directory;
   private final Set<String> names = new ConcurrentSkipListSet<>();
+
+  /// The size of the segments that [#tryReserve] has admitted.
+  private final AtomicLong reservedBytes = new AtomicLong();
 
   public TruncatedRecords(Host host, Path directory) {
     this.host = host;
@@ -69,6 +73,16 @@ public final class TruncatedRecords {
     return Optional.of(kept.resolve(name));
   }
 
+  /// Whether the disk has room to keep segments and to copy them again, twice. Hard links take no
+  /// space until then, so the segments of all logs count together.
+  boolean tryReserve(long bytes) throws IOException {
+    if (disk.space(directory).usableBytes() < 2 * (reservedBytes.get() + bytes)) {
+      return false;
+    }
+    reservedBytes.addAndGet(bytes);
+    return true;
+  }
+
   /// Keeps whole segments under their names, as hard links if the file system has them. Returns the
   /// new directory. A failure leaves nothing behind.
   Path keepWhole(TopicPartition partition, List<Segment> segments) throws IOException {
@@ -85,11 +99,15 @@ public final class TruncatedRecords {
         });
   }
 
-  /// Takes the quarantined segments out of the directory of a log that is about to be deleted.
+  /// Takes the quarantined segments, and those that could not be restored, out of the directory of
+  /// a log that is about to be deleted.
   public void keepQuarantined(TopicPartition partition, Path log) throws IOException {
     List<String> files =
         disk.list(log).stream()
-            .filter(name -> name.contains(LogNames.LOG + LogNames.QUARANTINED))
+            .filter(
+                name ->
+                    name.contains(LogNames.LOG + LogNames.QUARANTINED)
+                        || name.endsWith(LogNames.RESTORED))
             .toList();
     if (files.isEmpty()) {
       return;
@@ -225,6 +243,9 @@ public final class TruncatedRecords {
       if (isDue.test(name) && names.remove(name)) {
         deletions.addDirectory(directory.resolve(name), 0);
       }
+    }
+    if (names.isEmpty()) {
+      reservedBytes.set(0);
     }
   }
 }

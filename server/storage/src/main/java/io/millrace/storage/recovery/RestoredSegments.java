@@ -137,7 +137,12 @@ public final class RestoredSegments {
     if (!hidden.isEmpty()) {
       noteBeginning(hidden);
     }
-    disk.delete(restored);
+    if (base < hidden.from()) {
+      LOG.warn(
+          "{} stays, because the log does not take its offsets below {}", restored, hidden.from());
+    } else {
+      disk.delete(restored);
+    }
     disk.forceDirectory(directory);
     return offsets;
   }

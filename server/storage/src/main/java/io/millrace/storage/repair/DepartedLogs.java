@@ -95,6 +95,9 @@ final class DepartedLogs {
           problem = "no leader has confirmed that it has the records of " + each.partition;
         } else {
           keepLastCopies(each, ranges);
+          if (!ranges.isEmpty()) {
+            home.truncated().keepQuarantined(each.partition, each.directory);
+          }
           disk.delete(each.directory.resolve(MARK));
           waiting.remove(each);
           home.deletions().addDirectory(each.directory, each.deleteDelayMs);

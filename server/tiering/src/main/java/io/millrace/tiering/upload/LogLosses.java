@@ -80,6 +80,21 @@ record LogLosses(UploadContext context) {
             .toList());
   }
 
+  /// To be called before a log is uploaded again as a whole.
+  void beforeRestart(LedPartition led, PartitionArchive archive)
+      throws IOException, InterruptedException {
+    List<OffsetRange> lacking = new ArrayList<>();
+    LossReport.of(led.log()).ifPresent(report -> lacking.addAll(report.missing()));
+    lacking.add(new OffsetRange(led.log().logEndOffset(), archive.end()));
+    lacking.replaceAll(each -> each.within(archive.start(), archive.end()));
+    List<OffsetRange> holes =
+        archive.extents().stream()
+            .flatMap(extent -> extent.holes().stream())
+            .map(hole -> new OffsetRange(hole.fromOffset(), hole.toOffset()))
+            .toList();
+    note(led, LostOffsets.without(lacking, holes));
+  }
+
   private void note(LedPartition led, List<OffsetRange> ranges)
       throws IOException, InterruptedException {
     // A deposed leader lacks what its successor has uploaded. The controller refuses its change.

@@ -43,6 +43,7 @@ record UploadRound(
       if (restart.isPresent()) {
         LOG.warn(
             "{} is uploaded again, because its first records were restored", each.led().name());
+        new LogLosses(context).beforeRestart(each.led(), before);
         changes.add(restart.get());
         continue;
       }
