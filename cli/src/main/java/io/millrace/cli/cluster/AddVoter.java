@@ -19,6 +19,9 @@ import picocli.CommandLine.Option;
 final class AddVoter extends AdminCommand {
   private static final int MAX_POLLS = 20;
 
+  /// Together about five minutes.
+  private static final int MAX_ATTEMPTS = 30;
+
   /// The leader derives its timestamps from two clocks, so they vary a little without a response.
   private static final long TIMESTAMP_TOLERANCE_MS = 400;
 
@@ -37,7 +40,7 @@ final class AddVoter extends AdminCommand {
     int id = id(voter.substring(0, Math.max(0, at)));
     Net.Endpoint address = address("--voter", voter.substring(at + 1));
     try {
-      client.addVoter(id, address);
+      addWhenStarted(client, id, address, out);
     } catch (ClusterOperations.RefusedException e) {
       if (e.isTemporary()) {
         throw new IOException(
@@ -52,6 +55,32 @@ final class AddVoter extends AdminCommand {
       checkIsSameVoter(client, id, address);
     }
     out.println("node " + id + " keeps the metadata now");
+  }
+
+  /// A broker with many replicas starts for longer than one request may take.
+  private static void addWhenStarted(
+      ClusterOperations client, int id, Net.Endpoint address, PrintWriter out) throws IOException {
+    boolean wasStarting = false;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        client.addVoter(id, address);
+        return;
+      } catch (ClusterOperations.RefusedException e) {
+        // The protocol has no error code for this.
+        boolean isStarting = String.valueOf(e.getMessage()).contains("has not finished its start");
+        // The start may also end just before the request does.
+        if (!e.isTemporary()
+            || !(isStarting || wasStarting || attempt == 1)
+            || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+        if (isStarting && !wasStarting) {
+          out.printf("waiting until node %d has started; its log shows the progress%n", id);
+          out.flush();
+        }
+        wasStarting = isStarting;
+      }
+    }
   }
 
   /// The voter with this id is the wanted one if it has the address, and still has its directory.

@@ -109,6 +109,7 @@ record Candidates(Clock clock, QuorumTransport transport, Precondition precondit
       }
       clock.sleep(QuorumRpc.RETRY_PAUSE);
     }
+    // The command `add-voter` repeats its request upon these words.
     throw new CommandFailedException(
         ErrorCode.REQUEST_TIMED_OUT,
         "Node %d has not finished its start, and has no vote yet. Its log says what it waits for"
