@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Judges a share group. Every job is accepted, or gets its dead letter, or is reported as deleted.
 public final class QueueAudit {
+  public static final String GROUP = "workers";
   public static final String STATE = "__share_group_state";
   public static final String LETTERS = "dlq.jobs";
   private static final String NAME = "queue";
@@ -48,6 +50,16 @@ public final class QueueAudit {
 
   /// The copies of the whole state, before each of which the state topic was deleted.
   private final List<Span> copies = new ArrayList<>();
+
+  /// The stored start offsets at each audit since the last rewind, by its time.
+  private final TreeMap<Long, Starts> audited = new TreeMap<>();
+
+  /// The start offsets that the last restore had to bring back.
+  private Starts restored = Starts.NONE;
+
+  private record Starts(Uuid topicId, Map<Integer, Long> offsets) {
+    static final Starts NONE = new Starts(Uuid.ZERO, Map.of());
+  }
 
   /// A producer's retry after a loss is another job.
   private record Job(int id, long offset) {}
@@ -116,7 +128,17 @@ public final class QueueAudit {
     // Like a restore, an undelete brings back only the start offsets.
     if (state != null && job.topic != null && job.topic.bornNanos <= state.nanos()) {
       repeated.put(job, state);
+    } else if (job.topic != null
+        && job.topic.id.equals(restored.topicId)
+        && record.offset() < restored.offsets.getOrDefault(record.partition(), 0L)) {
+      // The start offset may have been anywhere in the state topic, of either cluster.
+      repeated.put(job, Span.open(0, 0));
     }
+  }
+
+  /// Notes the start offsets of the group, by partition.
+  public void onStartOffsets(Uuid topicId, Map<Integer, Long> offsets) {
+    audited.put(ledger.nanos(), new Starts(topicId, offsets));
   }
 
   /// Notes that the cluster has acknowledged an acceptance, which is stored within `state`.
@@ -180,6 +202,13 @@ public final class QueueAudit {
   public void onRewind(Rewind rewind) {
     checkDeliveries();
     finished.values().removeIf(nanos -> nanos > rewind.latestNanos());
+    Map.Entry<Long, Starts> last = audited.lowerEntry(rewind.nanos());
+    boolean isNamed =
+        rewind.notes().lines().stream().anyMatch(line -> line.contains(STATE))
+            || (last != null
+                && rewind.notes().isReset(GROUP, ledger.topic(last.getValue().topicId)));
+    restored = last == null || isNamed || !rewind.isRestore() ? Starts.NONE : last.getValue();
+    audited.clear();
     accepted.clear();
     copies.clear();
     rejections.clear();

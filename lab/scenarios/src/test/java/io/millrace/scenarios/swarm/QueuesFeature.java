@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// A share group, which [QueueAudit] judges. The topic for its dead letters may come late. A
 /// restart uses up no delivery.
 final class QueuesFeature implements Feature {
-  private static final String GROUP = "workers";
+  private static final String GROUP = QueueAudit.GROUP;
   private static final String TOPIC = "jobs";
   private static final String LETTERS = QueueAudit.LETTERS;
 
@@ -241,6 +241,16 @@ final class QueuesFeature implements Feature {
           (jobs, counts) -> audit.settleLetters(jobs, letters(), counts));
       world.count("dead letters");
     }
+    Map<Integer, Long> starts = new TreeMap<>();
+    world
+        .ask("read the start offsets", client -> client.admin().queues().offsets(GROUP))
+        .forEach(
+            (partition, offset) -> {
+              if (partition.topic().equals(TOPIC)) {
+                starts.put(partition.partition(), offset);
+              }
+            });
+    audit.onStartOffsets(world.image().topic(TOPIC).orElseThrow().id(), starts);
     world.count("queue audit");
   }
 
