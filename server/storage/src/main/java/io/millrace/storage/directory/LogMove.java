@@ -102,9 +102,8 @@ public final class LogMove {
     int cut = source.truncations();
     int restored = source.damage().restored().size();
     if (cut != truncations || restored != restoredBefore) {
-      // The source had records that its leader does not have, or has lost ones again. That is rare,
-      // so it is not worth
-      // finding out which of them were copied.
+      // The source was truncated, or a repair has put records back. That is rare, so it is not
+      // worth finding out which of them were copied.
       restart();
       truncations = cut;
       restoredBefore = restored;

@@ -320,7 +320,7 @@ public final class LogReshaping {
               .filter(segment -> segment.baseOffset() > offset && segment.sizeInBytes() > 0)
               .toList();
       long bytes = later.stream().mapToLong(Segment::sizeInBytes).sum();
-      return later.isEmpty() || !home.truncated().tryReserve(bytes)
+      return later.isEmpty() || !home.truncated().tryReserve(partition, bytes)
           ? Optional.empty()
           : Optional.of(home.truncated().keepWhole(partition, later));
     } catch (DiskFullException e) {

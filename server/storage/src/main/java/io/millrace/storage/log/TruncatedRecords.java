@@ -1,5 +1,6 @@
 package io.millrace.storage.log;
 
+import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
 import io.millrace.host.Host;
 import io.millrace.protocol.TopicPartition;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -35,6 +35,7 @@ public final class TruncatedRecords {
 
   static final Duration MAX_AGE = Duration.ofDays(30);
 
+  private static final Duration RESERVATION_TIME = Duration.ofMinutes(5);
   private static final int COPY_BYTES = 256 << 10;
 
   private final Host host;
@@ -42,8 +43,10 @@ public final class TruncatedRecords {
   private final Path directory;
   private final Set<String> names = new ConcurrentSkipListSet<>();
 
-  /// The size of the segments that [#tryReserve] has admitted.
-  private final AtomicLong reservedBytes = new AtomicLong();
+  private volatile Reservation reserved = new Reservation(0, Deadline.NEVER);
+
+  /// The size of the segments that [#tryReserve] has admitted lately.
+  private record Reservation(long bytes, Deadline end) {}
 
   public TruncatedRecords(Host host, Path directory) {
     this.host = host;
@@ -74,12 +77,19 @@ public final class TruncatedRecords {
   }
 
   /// Whether the disk has room to keep segments and to copy them again, twice. Hard links take no
-  /// space until then, so the segments of all logs count together.
-  boolean tryReserve(long bytes) throws IOException {
-    if (disk.space(directory).usableBytes() < 2 * (reservedBytes.get() + bytes)) {
+  /// space until then, so the segments of the logs that a start finds damaged count together.
+  boolean tryReserve(TopicPartition partition, long bytes) throws IOException {
+    Reservation earlier = reserved;
+    long total = bytes + (host.clock().isPast(earlier.end) ? 0 : earlier.bytes);
+    if (disk.space(directory).usableBytes() < 2 * total) {
+      LOG.warn(
+          "{} has no room to keep {} bytes of {} while they are copied again. Records that the leader lacks are lost",
+          directory,
+          bytes,
+          partition);
       return false;
     }
-    reservedBytes.addAndGet(bytes);
+    reserved = new Reservation(total, host.clock().deadlineIn(RESERVATION_TIME));
     return true;
   }
 
@@ -243,9 +253,6 @@ public final class TruncatedRecords {
       if (isDue.test(name) && names.remove(name)) {
         deletions.addDirectory(directory.resolve(name), 0);
       }
-    }
-    if (names.isEmpty()) {
-      reservedBytes.set(0);
     }
   }
 }
