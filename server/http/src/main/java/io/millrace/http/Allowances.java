@@ -19,7 +19,7 @@ final class Allowances {
   /// How long a body waits for memory.
   private static final Duration MEMORY_WAIT = Duration.ofSeconds(5);
 
-  private static final Duration STALL_CHECK = Duration.ofMillis(200);
+  static final Duration STALL_CHECK = Duration.ofMillis(200);
   private static final Logger LOG = LoggerFactory.getLogger(Allowances.class);
 
   private final Clock clock;
@@ -49,7 +49,7 @@ final class Allowances {
     this.limits = limits;
     this.rate = new RateLimit(clock, limits.requestsPerSecond(), Duration.ofSeconds(1));
     this.streams = new Semaphore(maxStreams());
-    this.responses = new UnreadResponses(limits.memoryBytes());
+    this.responses = new UnreadResponses(clock, 4 * limits.memoryBytes());
   }
 
   UnreadResponses responses() {
@@ -147,7 +147,7 @@ final class Allowances {
     }
   }
 
-  private static void evict(PeerSocket socket) {
+  static void evict(PeerSocket socket) {
     LOG.info(
         "Closed the HTTP connection from {}: it has stalled with memory that other requests wait for",
         socket.remote());

@@ -5,7 +5,8 @@ import java.time.Duration;
 /// The limits of a [WebServer].
 ///
 /// @param maxBodyBytes of one request
-/// @param memoryBytes for the bodies of all requests in progress
+/// @param memoryBytes for the bodies of all requests in progress. Large responses have four times
+///   as much
 /// @param requestsPerSecond from one address
 public record HttpLimits(
     int maxConnections, int maxBodyBytes, long memoryBytes, int requestsPerSecond) {

@@ -1,18 +1,19 @@
 package io.millrace.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.millrace.host.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Bounds the heap of large responses that wait for their clients. They are built already, so one
-/// that finds no room cannot wait for it.
+/// that finds no room can wait only for a moment.
 final class UnreadResponses {
-  private static final Logger LOG = LoggerFactory.getLogger(UnreadResponses.class);
 
+  private static final int SMALL_BYTES = 64 << 10;
+
+  private final Clock clock;
   private final long maxBytes;
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -23,42 +24,58 @@ final class UnreadResponses {
   @GuardedBy("lock")
   private long usedBytes;
 
-  UnreadResponses(long maxBytes) {
+  UnreadResponses(Clock clock, long maxBytes) {
+    this.clock = clock;
     this.maxBytes = maxBytes;
   }
 
   /// Counts a response until [#remove], and closes stalled connections to make room for it.
   ///
   /// @param mayRefuse false if the request has had an effect, of which its client has to learn
-  void add(PeerSocket socket, int bytes, boolean mayRefuse) {
+  void add(PeerSocket socket, int bytes, boolean mayRefuse) throws InterruptedException {
+    if (bytes <= SMALL_BYTES || tryAdd(socket, bytes, false)) {
+      return;
+    }
+    // After a pause of this process all clients look stalled, until their tasks have run.
+    List<PeerSocket> suspects = stalled();
+    clock.sleep(Allowances.STALL_CHECK);
+    for (PeerSocket other : stalled().stream().filter(suspects::contains).toList()) {
+      if (tryAdd(socket, bytes, false)) {
+        return;
+      }
+      Allowances.evict(other);
+      remove(other);
+    }
+    if (!tryAdd(socket, bytes, !mayRefuse)) {
+      throw HttpError.temporary(
+              HttpReply.UNAVAILABLE,
+              "Other clients have yet to read the %d bytes that this node has for responses."
+                  .formatted(maxBytes))
+          .at(Limit.BODY_MEMORY);
+    }
+  }
+
+  private boolean tryAdd(PeerSocket socket, int bytes, boolean mayExceed) {
     lock.lock();
     try {
-      for (PeerSocket other : fits(bytes) ? List.<PeerSocket>of() : List.copyOf(sizes.keySet())) {
-        if (!fits(bytes) && other.isStalled()) {
-          LOG.info(
-              "Closed the HTTP connection from {}: it does not read its response, whose memory others need",
-              other.remote());
-          other.close();
-          remove(other);
-        }
-      }
-      if (mayRefuse && !fits(bytes)) {
-        throw HttpError.temporary(
-                HttpReply.UNAVAILABLE,
-                "Other clients have yet to read the %d bytes that this node has for responses."
-                    .formatted(maxBytes))
-            .at(Limit.BODY_MEMORY);
+      if (!mayExceed && usedBytes > 0 && usedBytes + bytes > maxBytes) {
+        return false;
       }
       sizes.put(socket, bytes);
       usedBytes += bytes;
+      return true;
     } finally {
       lock.unlock();
     }
   }
 
-  @GuardedBy("lock")
-  private boolean fits(int bytes) {
-    return usedBytes == 0 || usedBytes + bytes <= maxBytes;
+  private List<PeerSocket> stalled() {
+    lock.lock();
+    try {
+      return sizes.keySet().stream().filter(PeerSocket::isStalled).toList();
+    } finally {
+      lock.unlock();
+    }
   }
 
   void remove(PeerSocket socket) {

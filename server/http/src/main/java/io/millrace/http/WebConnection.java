@@ -246,19 +246,19 @@ final class WebConnection implements HttpServerRequestHandler {
       throws IOException {
     try {
       allowances.countRequest(sender.host());
-      HttpReply reply =
-          pages.answer(
-              new HttpRequest(
-                  message.getMethod(),
-                  target != null ? target : Target.parse(message.getPath()),
-                  headers,
-                  body,
-                  sender));
+      HttpRequest request =
+          new HttpRequest(
+              message.getMethod(),
+              target != null ? target : Target.parse(message.getPath()),
+              headers,
+              body,
+              sender);
+      HttpReply reply = pages.answer(request);
       if (reply.isLongLived()) {
         allowances.openStream();
         watcher.noteStreams(1);
-      } else if (!allowances.isSmall(reply.bytes().length)) {
-        allowances.responses().add(socket, reply.bytes().length, message.getMethod().equals("GET"));
+      } else {
+        allowances.responses().add(socket, reply.bytes().length, request.isReadOnly());
       }
       return reply;
     } catch (HttpError e) {

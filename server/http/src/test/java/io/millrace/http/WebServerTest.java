@@ -144,7 +144,7 @@ final class WebServerTest {
 
   @Test
   void anUnreadResponseLosesItsMemoryToOthers() throws Exception {
-    start(new HttpLimits(10, 2000, LARGE_BYTES, 1000));
+    start(new HttpLimits(10, 2000, LARGE_BYTES / 4, 1000));
     String large = last("/large").replace("POST", "GET");
     Socket stalled = send(large);
     assertThat(stalled.getInputStream().read()).isEqualTo('H');

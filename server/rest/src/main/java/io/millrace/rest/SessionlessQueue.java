@@ -20,6 +20,7 @@ import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
+import io.millrace.http.HttpError;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.Sessionless;
 import io.millrace.protocol.TopicPartition;
@@ -153,6 +154,17 @@ public final class SessionlessQueue {
         .build();
   }
 
+  /// Waits for the memory of all partitions so far. Returns false after a timeout, and the request
+  /// goes on: the records are acquired, so a refusal would use up one of their deliveries.
+  private static boolean tryCharge(RecordAdmission admission, long bytes) {
+    try {
+      var _ = admission.admit(bytes);
+      return true;
+    } catch (HttpError e) {
+      return false;
+    }
+  }
+
   private List<Received> fetch(TopicView topic, Node leader, ShareFetchRequest request)
       throws IOException {
     var response =
@@ -179,9 +191,8 @@ public final class SessionlessQueue {
           AcquiredReader.read(
               new QueuePartition(topic.id(), partition), batches, data.acquiredRecords());
       heldBytes += result.bytes();
-      if (admission != null) {
-        // The sum is only charged. To refuse it would count as a failed delivery of good records.
-        var _ = admission.admit(heldBytes);
+      if (admission != null && !tryCharge(admission, heldBytes)) {
+        admission = null;
       }
       if (result.damage() != null) {
         long first = result.held().getFirst().first;

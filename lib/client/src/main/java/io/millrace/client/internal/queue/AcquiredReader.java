@@ -26,7 +26,11 @@ public final class AcquiredReader {
   /// @param held ascending
   /// @param damage why some of them are unreadable, and are released; null if none are
   /// @param bytes the size of the records, as a [RecordAdmission] counts it
-  public record Result(List<Held> held, @Nullable String damage, long bytes) {}
+  public record Result(List<Held> held, @Nullable String damage, long bytes) {
+    public Result(List<Held> held, @Nullable String damage) {
+      this(held, damage, 0);
+    }
+  }
 
   private final QueuePartition partition;
   private final List<ShareFetchResponse.AcquiredRecords> ranges;
