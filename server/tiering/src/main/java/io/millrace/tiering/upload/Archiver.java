@@ -156,6 +156,7 @@ public final class Archiver {
     // This comes first, so that retention continues while the store is unavailable.
     round.commitBounds(startMs);
     check.ensure();
+    round.commitRestarts();
     Deadline end = context.clock().deadlineIn(LONGEST_ROUND);
     round.append(end);
     boolean isComplete = round.commitCaughtUp() && settledMs.isPresent();

@@ -7,7 +7,7 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.controller.archive.AlterArchive;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
-import io.millrace.storage.log.PartitionLog;
+import io.millrace.replication.LedPartition;
 import io.millrace.storage.repair.StoreHoles;
 import io.millrace.tiering.Catalog;
 import java.io.IOException;
@@ -34,22 +34,10 @@ record UploadRound(
     UploadPlanner planner = context.planner();
     List<MetadataRecord> changes = new ArrayList<>();
     for (RoundTargets.Led each : targets.partitions()) {
-      PartitionArchive before = each.target().archiveIn(planner.catalog());
-      // A new leader may also start earlier, only because its retention has yet to run.
-      Optional<PartitionArchiveRecord> restart =
-          planner
-              .restartChange(each.target())
-              .filter(_ -> hasRestoredBelow(each.led().log(), before.start()));
-      if (restart.isPresent()) {
-        LOG.warn(
-            "{} is uploaded again, because its first records were restored", each.led().name());
-        new LogLosses(context).beforeRestart(each.led(), before);
-        changes.add(restart.get());
-        continue;
-      }
       Optional<PartitionArchiveRecord> change =
           planner.boundsChange(each.target(), rewrites.progressOf(each.led()), nowMs);
       if (change.isPresent()) {
+        PartitionArchive before = each.target().archiveIn(planner.catalog());
         new LogLosses(context)
             .beforeChange(each.led(), each.target().policy(), before, change.get());
         changes.add(change.get());
@@ -58,14 +46,32 @@ record UploadRound(
     reports.commitAll(changes);
   }
 
-  private static boolean hasRestoredBelow(PartitionLog log, long offset) {
+  /// Empties the backups of logs whose first records were restored. Call only while the store
+  /// works.
+  void commitRestarts() throws IOException, InterruptedException {
+    UploadPlanner planner = context.planner();
+    for (RoundTargets.Led each : targets.partitions()) {
+      Optional<PartitionArchiveRecord> restart = planner.restartChange(each.target());
+      if (restart.isPresent()
+          && prepareRestart(each.led(), each.target().archiveIn(planner.catalog()))) {
+        LOG.warn(
+            "{} is uploaded again, because its first records were restored", each.led().name());
+        reports.commitAll(List.of(restart.get()));
+      }
+    }
+  }
+
+  /// Returns false for a new leader that starts earlier only because its retention has yet to run.
+  private boolean prepareRestart(LedPartition led, PartitionArchive archive)
+      throws InterruptedException {
     try {
-      return !log.hangs() && !StoreHoles.restoredBelow(log, offset).isEmpty();
+      if (led.log().hangs() || StoreHoles.restoredBelow(led.log(), archive.start()).isEmpty()) {
+        return false;
+      }
+      new LogLosses(context).beforeRestart(led, archive);
+      return true;
     } catch (IOException e) {
-      LOG.warn(
-          "Cannot tell whether {} has restored records: {}. Retrying",
-          log.partition(),
-          e.getMessage());
+      LOG.warn("Cannot compare {} with its backup: {}. Retrying", led.name(), e.getMessage());
       return false;
     }
   }
