@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 final class AddVoter extends AdminCommand {
   private static final int MAX_POLLS = 20;
 
-  /// Together about five minutes.
+  /// Together about four minutes.
   private static final int MAX_ATTEMPTS = 30;
 
   /// The leader derives its timestamps from two clocks, so they vary a little without a response.
@@ -40,7 +40,7 @@ final class AddVoter extends AdminCommand {
     int id = id(voter.substring(0, Math.max(0, at)));
     Net.Endpoint address = address("--voter", voter.substring(at + 1));
     try {
-      addWhenStarted(client, id, address, out);
+      addWhenStarted(client, id, address, err());
     } catch (ClusterOperations.RefusedException e) {
       if (e.isTemporary()) {
         throw new IOException(
@@ -59,7 +59,8 @@ final class AddVoter extends AdminCommand {
 
   /// A broker with many replicas starts for longer than one request may take.
   private static void addWhenStarted(
-      ClusterOperations client, int id, Net.Endpoint address, PrintWriter out) throws IOException {
+      ClusterOperations client, int id, Net.Endpoint address, PrintWriter err)
+      throws IOException, InterruptedException {
     boolean wasStarting = false;
     for (int attempt = 1; ; attempt++) {
       try {
@@ -75,10 +76,11 @@ final class AddVoter extends AdminCommand {
           throw e;
         }
         if (isStarting && !wasStarting) {
-          out.printf("waiting until node %d has started; its log shows the progress%n", id);
-          out.flush();
+          err.printf("waiting until node %d has started; its log shows the progress%n", id);
+          err.flush();
         }
         wasStarting = isStarting;
+        Retries.pause();
       }
     }
   }

@@ -77,7 +77,11 @@ public abstract class AdminCommand implements Callable<Integer> {
   }
 
   final Retries retries() {
-    return new Retries(spec.commandLine().getErr());
+    return new Retries(err());
+  }
+
+  final PrintWriter err() {
+    return spec.commandLine().getErr();
   }
 
   /// Reads the `host:port` that an option has.
