@@ -1,12 +1,8 @@
 package io.millrace.queue.state;
 
 import io.millrace.cluster.peer.PeerConnections;
-import io.millrace.coordinator.Answer;
-import io.millrace.coordinator.Command;
-import io.millrace.coordinator.Commands;
 import io.millrace.coordinator.Coordinator;
 import io.millrace.coordinator.CoordinatorException;
-import io.millrace.coordinator.share.Pruning;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateMachine;
 import io.millrace.coordinator.share.StateResult;
@@ -52,6 +48,7 @@ public record StateUpkeep(
   /// Runs until the task is cancelled.
   public void run() throws InterruptedException {
     Deadline due = clock.deadlineIn(interval);
+    StatePruner pruner = new StatePruner(coordinator);
     while (true) {
       clock.sleep(interval.compareTo(CHECK_INTERVAL) < 0 ? interval : CHECK_INTERVAL);
       boolean isDue = clock.isPast(due);
@@ -61,7 +58,11 @@ public record StateUpkeep(
       Map<SharePartitionKey, StateResult> summaries = new TreeMap<>();
       for (int partition : coordinator.partitions()) {
         try {
-          prune(partition, isDue);
+          Optional<LedPartition> led =
+              lag.partitions().find(PartitionKey.byName(coordinator.topic(), partition));
+          if (led.isPresent()) {
+            pruner.prune(led.get(), isDue);
+          }
           wanted.addAll(
               coordinator.submitTo(partition, StateSurvey.withDeadRecords()).await(LIMIT));
           summaries.putAll(
@@ -76,24 +77,6 @@ public record StateUpkeep(
       for (SharePartitionKey key : wanted) {
         wakeLeader(key);
       }
-    }
-  }
-
-  private void prune(int partition, boolean isDue)
-      throws CoordinatorException, IOException, InterruptedException {
-    Commands<ShareStateMachine> shard =
-        new Commands<>() {
-          @Override
-          public <A> Answer<A> submit(Command<ShareStateMachine, A> command)
-              throws CoordinatorException, InterruptedException {
-            return coordinator.submitTo(partition, command);
-          }
-        };
-    Optional<LedPartition> led =
-        lag.partitions().find(PartitionKey.byName(coordinator.topic(), partition));
-    long offset = Pruning.run(shard, isDue);
-    if (offset >= 0 && led.isPresent() && !led.get().isClosed()) {
-      led.get().deleteRecordsBefore(offset);
     }
   }
 

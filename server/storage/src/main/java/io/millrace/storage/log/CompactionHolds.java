@@ -11,7 +11,7 @@ public final class CompactionHolds {
 
   private final Map<String, Hold> holds = new ConcurrentSkipListMap<>();
 
-  /// Asked by the task that compacts. Must not block.
+  /// Asked by the task that compacts or prunes the log. Must not block.
   @FunctionalInterface
   public interface Hold {
     /// The offset from which tombstones and transaction markers stay, however old they are.

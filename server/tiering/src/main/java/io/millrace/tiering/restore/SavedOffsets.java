@@ -9,6 +9,7 @@ import io.millrace.coordinator.group.record.OffsetCommitValue;
 import io.millrace.coordinator.share.ShareStartReplay;
 import io.millrace.coordinator.share.ShareStateMachine;
 import io.millrace.coordinator.share.record.ShareSnapshotKey;
+import io.millrace.coordinator.share.record.ShareSnapshotValue;
 import io.millrace.coordinator.share.record.ShareUpdateKey;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.archive.PartitionArchive;
@@ -41,6 +42,9 @@ final class SavedOffsets {
   private static final String OFFSETS = "__consumer_offsets";
   private static final String SHARE_STATE = "__share_group_state";
 
+  /// A pruned log begins with a copy of its state, which is written in far less than this time.
+  private static final long MAX_PRUNING_MS = 60_000;
+
   private final Backup backup;
   private final long restoredMs;
   private final Map<Key, Value> values = new LinkedHashMap<>();
@@ -49,9 +53,12 @@ final class SavedOffsets {
   /// The topics that are restored. A deleted one may have had the name of one of them.
   private final Map<Uuid, String> names = new HashMap<>();
 
-  /// When the last extent with gaps so far was written. Only records from before then can have
-  /// replaced others in it.
+  /// When the last extent with gaps so far was written, or the log was pruned. Only records from
+  /// before then can have replaced others.
   private long compactedMs;
+
+  /// Whether the pruned log that is being read begins before the restored time.
+  private boolean hasTimelyStart;
 
   private record Key(String group, boolean isShareGroup, String topic, int partition) {}
 
@@ -130,6 +137,13 @@ final class SavedOffsets {
       Salvage salvage = new Salvage(backup, each.getValue());
       // A second attempt repeats the records before the damage, and ends with the same values.
       var _ = salvage.read(archive -> replay(archive, schemas));
+      if (name.equals(SHARE_STATE) && each.getValue().start() > 0 && !hasTimelyStart) {
+        backup
+            .findings()
+            .gap(
+                "Some share groups may have no offsets: %s-%d was pruned after the restored time. Check them with 'millrace group lag'"
+                    .formatted(name, each.getKey()));
+      }
       salvage.report(
           name + "-" + each.getKey(),
           Long.MAX_VALUE,
@@ -144,12 +158,17 @@ final class SavedOffsets {
         new ArchivedLog(
             new PartitionCut(backup, archive).endingAt(end, end, false), backup.downloads());
     compactedMs = -1;
+    hasTimelyStart = false;
     for (long offset = archive.start(); offset < end; ) {
       long from = offset;
       BatchCursor batch = RecordBatches.over(backup.await(() -> log.readCommitted(from, end)));
       noteGaps(log, from, end);
       offset = end;
       while (batch.next()) {
+        if (archive.start() > 0 && batch.baseOffset() <= archive.start()) {
+          compactedMs = Math.max(compactedMs, batch.maxTimestamp() + MAX_PRUNING_MS);
+          hasTimelyStart = batch.maxTimestamp() <= restoredMs;
+        }
         apply(batch, archive.start(), schemas);
         offset = batch.nextOffset();
       }
@@ -217,7 +236,10 @@ final class SavedOffsets {
       values.put(key, new Value(commit.offset(), commit.metadata(), Uuid.ZERO, isLate));
     } else {
       long start = shareStates.computeIfAbsent(key, _ -> new ShareStartReplay()).apply(value);
-      values.put(key, new Value(start, "", Uuid.ZERO, isLate));
+      // A pruned log may begin with updates that lack the start offset.
+      if (start >= 0 || value instanceof ShareSnapshotValue) {
+        values.put(key, new Value(start, "", Uuid.ZERO, isLate));
+      }
     }
   }
 
