@@ -15,6 +15,7 @@ import io.millrace.simulator.Simulation;
 import io.millrace.simulator.StoreFaults.Fault;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -163,6 +164,29 @@ final class TablesTest {
     east.site.set("a", "table.enable", "true");
     east.awaitRows("a", 2);
     assertThat(east.rows("a")).containsExactly("0@0=x", "0@3=w");
+    assertThat(east.status("a").missedOffsets()).isEqualTo(2);
+  }
+
+  @Test
+  void expiredRecordsThatCompactionRemovesFirstAreCounted() {
+    TableSite east = new TableSite(simulation, "east", 1);
+    east.create("a", 1, "cleanup.policy", "compact,delete", "retention.ms", "-1");
+    Instant old = east.now().minus(Duration.ofDays(4));
+    east.write("a", List.of(old));
+    east.awaitRows("a", 1);
+    east.site.set("a", "table.enable", "false");
+    east.pass(1);
+    east.site.run(
+        client -> {
+          var _ = client.topic("a").send(NewRecord.of("y", "old").withTime(old));
+          var _ = client.topic("a").send(NewRecord.of("z", "old").withTime(old));
+          var _ = client.topic("a").send(NewRecord.of("w", "new"));
+        });
+    east.site.set("a", "retention.ms", "86400000", "max.compaction.lag.ms", "1000");
+    east.site.await("the old records are gone", () -> east.records("a").size() == 1);
+    east.site.set("a", "table.enable", "true");
+    east.awaitRows("a", 2);
+    assertThat(east.rows("a")).containsExactly("0@0=v", "0@3=new");
     assertThat(east.status("a").missedOffsets()).isEqualTo(2);
   }
 

@@ -10,6 +10,7 @@ import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.record.TableRecord.TableEpoch;
 import io.millrace.metadata.table.Position;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.RecordCursor;
@@ -20,6 +21,7 @@ import io.millrace.storage.log.PartitionLog;
 import io.millrace.tables.column.Binding;
 import io.millrace.tables.column.KafkaColumns;
 import io.millrace.tables.source.CommittedBatches;
+import io.millrace.tables.source.ExpiredOffsets;
 import io.millrace.tables.source.GapFinder;
 import io.millrace.tables.source.Rows;
 import io.millrace.tables.source.SettledEnd;
@@ -27,7 +29,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +60,7 @@ final class Round implements Rows.Table {
   private final Advance advance;
   private final Deadline deadline;
   private final List<Runnable> afterCommit = new ArrayList<>();
+  private final Map<TopicPartition, Long> expiredCounts = new HashMap<>();
   private TableFormat.@Nullable Append append;
   private @Nullable Rows rows;
 
@@ -153,17 +158,21 @@ final class Round implements Rows.Table {
     CommittedBatches batches = new CommittedBatches(partition, clock, from, end);
     boolean isCompacted = settings.get(TopicKeys.CLEANUP_POLICY).contains("compact");
     GapFinder gaps = new GapFinder(partition.log(), isCompacted, before);
+    var expired = new ExpiredOffsets(partition, clock, from, !before.epochs().isEmpty());
     Pace.Slices slices = services.pace().begin();
     for (boolean isFirst = true; batches.next(); ) {
       BatchCursor batch = batches.batch();
       int epoch = batch.partitionLeaderEpoch();
       if (!isNew(batch, advance.of(index))) {
         gaps.skip(batch);
+        expired.skip(batch);
         continue;
       }
+      long missed = expired.pass(batches);
       take(index, batches, from, gaps.pass(batch, advance.of(index)), sink, slices);
+      countExpired(partition.log(), missed);
       if (isFirst) {
-        countDifferences(partition.log(), before, epoch);
+        countDifferences(partition.log(), before, epoch, from);
         isFirst = false;
       }
       if (isOver(sink)) {
@@ -268,13 +277,13 @@ final class Round implements Rows.Table {
   }
 
   /// Counts where the table and the log differ for good, once the log continues.
-  private void countDifferences(PartitionLog log, Position before, int epoch) {
+  private void countDifferences(PartitionLog log, Position before, int epoch, long from) {
     if (before.epochs().isEmpty()) {
       return;
     }
     TableEpoch last = before.epochs().getLast();
     long agreed = CommittedBatches.agreedEnd(log, last);
-    long first = log.firstOffset();
+    long first = Math.min(log.firstOffset(), from);
     if (agreed < last.endOffset() && epoch > last.epoch()) {
       advance.lostOffsets += last.endOffset() - agreed;
       afterCommit.add(
@@ -296,6 +305,18 @@ final class Round implements Rows.Table {
                   log.partition(),
                   agreed,
                   first - 1));
+    }
+  }
+
+  private void countExpired(PartitionLog log, long missed) {
+    advance.missedOffsets += missed;
+    if (missed > 0 && expiredCounts.merge(log.partition(), missed, Long::sum) == missed) {
+      afterCommit.add(
+          () ->
+              LOG.warn(
+                  "The table of {} lacks {} offsets, which compaction removed before it had read them",
+                  log.partition(),
+                  expiredCounts.get(log.partition())));
     }
   }
 
