@@ -66,6 +66,9 @@ final class QuorumRpc implements RaftServerRpc {
   /// Held until the entries of a request are stored, and while the log is copied.
   private final ReentrantLock appending = new ReentrantLock();
 
+  /// The engine stores the configuration of each chunk through one temporary file, without a lock.
+  private final ReentrantLock installing = new ReentrantLock();
+
   private volatile @Nullable Declined declined;
 
   /// The transfer of a snapshot to a node whose log is newer.
@@ -393,7 +396,12 @@ final class QuorumRpc implements RaftServerRpc {
         appending.unlock();
       }
     }
-    return server.installSnapshot(request);
+    installing.lock();
+    try {
+      return server.installSnapshot(request);
+    } finally {
+      installing.unlock();
+    }
   }
 
   private AppendEntriesReplyProto appendOrStop(AppendEntriesRequestProto request)
