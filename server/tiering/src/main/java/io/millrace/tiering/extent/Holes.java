@@ -11,7 +11,7 @@ import java.util.TreeSet;
 
 /// Collects the lost offsets among the batches of an extent, and the transactions that were open
 /// there. Their records or markers may be among them.
-final class Holes {
+public final class Holes {
   /// The catalog is in the heap of every node. The last hole covers all further ones.
   private static final int MAX_HOLES = 8;
 
@@ -49,5 +49,9 @@ final class Holes {
 
   List<Hole> all() {
     return List.copyOf(found);
+  }
+
+  public static OffsetRange rangeOf(Hole hole) {
+    return new OffsetRange(hole.fromOffset(), hole.toOffset());
   }
 }

@@ -22,6 +22,7 @@ import io.millrace.storage.segment.LogSlice;
 import io.millrace.storage.segment.TimestampAndOffset;
 import io.millrace.tiering.Catalog;
 import io.millrace.tiering.TieringSettings;
+import io.millrace.tiering.extent.Holes;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
@@ -100,7 +101,7 @@ public record RemoteLogs(
     public List<OffsetRange> holes() {
       return log.archive().extents().stream()
           .flatMap(extent -> extent.holes().stream())
-          .map(hole -> new OffsetRange(hole.fromOffset(), hole.toOffset()))
+          .map(Holes::rangeOf)
           .toList();
     }
 

@@ -8,6 +8,7 @@ import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.tiering.extent.Holes;
 import io.millrace.tiering.read.Seeding;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,7 +60,7 @@ final class HoleFills {
     long start = Math.max(archive.start(), log.logStartOffset());
     return LostOffsets.without(
         extent.holes().stream()
-            .map(hole -> new OffsetRange(hole.fromOffset(), hole.toOffset()))
+            .map(Holes::rangeOf)
             .map(hole -> hole.within(start, log.logEndOffset()))
             .toList(),
         log.damage().lostOffsetsForFollower());

@@ -11,6 +11,7 @@ import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.repair.LossReport;
 import io.millrace.tiering.OpenLoss;
+import io.millrace.tiering.extent.Holes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ record LogLosses(UploadContext context) {
     List<OffsetRange> holes =
         archive.extents().stream()
             .flatMap(extent -> extent.holes().stream())
-            .map(hole -> new OffsetRange(hole.fromOffset(), hole.toOffset()))
+            .map(Holes::rangeOf)
             .toList();
     note(led, LostOffsets.without(lacking, holes));
   }

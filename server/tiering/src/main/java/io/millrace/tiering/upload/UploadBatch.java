@@ -21,6 +21,7 @@ import io.millrace.tiering.bucket.StoreFailure;
 import io.millrace.tiering.bucket.Window;
 import io.millrace.tiering.extent.ExtentIndex;
 import io.millrace.tiering.extent.ExtentWriter;
+import io.millrace.tiering.extent.Holes;
 import io.millrace.tiering.read.ArchivedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -150,7 +151,7 @@ final class UploadBatch implements AutoCloseable {
     List<OffsetRange> lost = new ArrayList<>(log.damage().lostOffsets());
     for (Extent each :
         archive.extents().subList(archive.indexOf(job.from()), archive.indexOf(job.to()))) {
-      each.holes().forEach(hole -> lost.add(new OffsetRange(hole.fromOffset(), hole.toOffset())));
+      each.holes().forEach(hole -> lost.add(Holes.rangeOf(hole)));
     }
     long from = Math.max(job.from(), archive.restored().nextOffset());
     long local = log.logStartOffset();
