@@ -167,7 +167,7 @@ public final class GroupAudit {
     Checks.require(
         sentOffsets(position).anyMatch(each -> each == offset)
             || mayBeFromRestore(position, offset),
-        () -> "%s is at offset %d, which nobody has committed".formatted(position, offset));
+        () -> "%s is at offset %d, which was never committed".formatted(position, offset));
   }
 
   /// A restore moves a group back to the end of the restored log, or resets it to the start.

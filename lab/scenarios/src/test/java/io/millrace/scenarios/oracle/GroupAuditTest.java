@@ -30,7 +30,7 @@ final class GroupAuditTest {
   }
 
   private void assertInvented(long offset) {
-    assertThatThrownBy(() -> check(offset)).hasMessageContaining("nobody has committed");
+    assertThatThrownBy(() -> check(offset)).hasMessageContaining("was never committed");
   }
 
   @Test

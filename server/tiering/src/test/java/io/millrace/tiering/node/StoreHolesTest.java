@@ -103,7 +103,7 @@ final class StoreHolesTest {
     }
   }
 
-  /// A replica that has moved away relies on the list of whoever leads.
+  /// A replica that has moved away relies on the list of the current leader.
   @Test
   void aReplicaThatHasNotHadTheLossListsTheHole() {
     try (StoreCluster site = new StoreCluster(3)) {
