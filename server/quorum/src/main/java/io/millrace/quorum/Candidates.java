@@ -10,13 +10,15 @@ import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Asks the nodes that are to become voters who they are, and whether they have started.
 ///
 /// @param precondition checked before each request, so that a wait ends with its reason
-record Candidates(Clock clock, QuorumTransport transport, Precondition precondition) {
+record Candidates(
+    Clock clock, QuorumTransport transport, Witnesses.Engine log, Precondition precondition) {
   private static final Logger LOG = LoggerFactory.getLogger(Candidates.class);
 
   /// The timeout of one request, which includes its login.
@@ -38,34 +40,52 @@ record Candidates(Clock clock, QuorumTransport transport, Precondition precondit
     boolean advance(Voter node) throws CommandFailedException, InterruptedException;
   }
 
+  /// The last committed entry of a node.
+  ///
+  /// @param isOwn whether the node founds a quorum, or leads one alone
+  record History(boolean isOwn, long index, long checksum) {
+    static final History UNKNOWN = new History(false, -1, Witnesses.NO_CHECKSUM);
+
+    /// The node has entries, but has not opened its log yet.
+    static final History CLOSED = new History(false, -2, Witnesses.NO_CHECKSUM);
+  }
+
   /// The response to a ping. Neither an id nor an address tells two machines apart.
   ///
   /// @param incarnation a random number that differs for each process; 0 from earlier versions
-  record Pong(Candidate candidate, long incarnation) {
-    private static final int BYTES = 1 + 3 * Long.BYTES;
+  record Pong(Candidate candidate, long incarnation, History history) {
+    private static final int BYTES = 1 + 5 * Long.BYTES;
     private static final int EMPTY = 1;
     private static final int STARTING = 2;
+    private static final int OWN_HISTORY = 4;
 
     ByteBuffer encode() {
       return RpcMessage.answer(
           ByteBuffer.allocate(BYTES)
               .put(
-                  (byte) ((candidate.isEmpty() ? EMPTY : 0) | (candidate.isReady() ? 0 : STARTING)))
+                  (byte)
+                      ((candidate.isEmpty() ? EMPTY : 0)
+                          | (candidate.isReady() ? 0 : STARTING)
+                          | (history.isOwn ? OWN_HISTORY : 0)))
               .putLong(candidate.directoryId().mostSignificantBits())
               .putLong(candidate.directoryId().leastSignificantBits())
               .putLong(incarnation)
+              .putLong(history.index)
+              .putLong(history.checksum)
               .flip());
     }
 
     static Pong decode(ByteBuffer response) {
       if (RpcMessage.kind(response) != RpcMessage.ANSWER || response.remaining() <= BYTES) {
-        return new Pong(Candidate.UNKNOWN, 0);
+        return new Pong(Candidate.UNKNOWN, 0, History.UNKNOWN);
       }
       ByteBuffer in = response.slice(response.position() + 1, BYTES);
       int flags = in.get();
       var directoryId = new Uuid(in.getLong(), in.getLong());
       return new Pong(
-          new Candidate((flags & EMPTY) != 0, (flags & STARTING) == 0, directoryId), in.getLong());
+          new Candidate((flags & EMPTY) != 0, (flags & STARTING) == 0, directoryId),
+          in.getLong(),
+          new History((flags & OWN_HISTORY) != 0, in.getLong(), in.getLong()));
     }
   }
 
@@ -76,7 +96,9 @@ record Candidates(Clock clock, QuorumTransport transport, Precondition precondit
     while (true) {
       precondition.check(node);
       try {
-        return ping(node, deadline);
+        Pong response = ping(node, deadline);
+        refuseOtherHistory(node, response.history());
+        return response;
       } catch (IOException e) {
         clock.sleep(QuorumRpc.RETRY_PAUSE);
         if (clock.isPast(deadline)) {
@@ -114,6 +136,33 @@ record Candidates(Clock clock, QuorumTransport transport, Precondition precondit
         ErrorCode.REQUEST_TIMED_OUT,
         "Node %d has not finished its start, and has no vote yet. Its log says what it waits for"
             .formatted(node.nodeId()));
+  }
+
+  /// Two quorums may have the same cluster id, and entries with the same indexes and terms. The
+  /// engine would take the other one's entries for its own. If this log no longer has the entry to
+  /// compare, the node gets a snapshot in place of its log.
+  private void refuseOtherHistory(Voter node, History theirs)
+      throws CommandFailedException, IOException {
+    if (theirs.equals(History.CLOSED)) {
+      throw new IOException("it has not finished its start");
+    }
+    if (theirs.isOwn
+        || theirs.index > log.logEnd().getIndex()
+        || Witnesses.differ(theirs.checksum, checksum(theirs.index))) {
+      throw new CommandFailedException(
+          ErrorCode.INVALID_VOTER_KEY,
+          "Node %d at %s:%d belongs to another quorum with the same cluster id. To add it, move its directories aside, and start it with controller.quorum.bootstrap.servers in place of controller.quorum.voters"
+              .formatted(node.nodeId(), node.host(), node.port()));
+    }
+  }
+
+  private long checksum(long index) throws IOException {
+    try {
+      return log.checksum(index);
+    } catch (RaftLogIOException e) {
+      LOG.warn("Cannot read index {} of the metadata log: {}", index, e.getMessage());
+      return Witnesses.NO_CHECKSUM; // A snapshot replaces damaged entries too.
+    }
   }
 
   /// A running observer would lose its place to another process with its id.

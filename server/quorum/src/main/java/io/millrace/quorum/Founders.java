@@ -200,6 +200,11 @@ final class Founders {
     }
   }
 
+  /// Whether this directory was created as one of several initial voters.
+  boolean hasPeers() {
+    return count > 1;
+  }
+
   boolean isComplete() {
     lock.lock();
     try {

@@ -9,6 +9,7 @@ import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.quorum.Reconfigurations.Nodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -32,6 +33,11 @@ import org.slf4j.LoggerFactory;
 /// node is both, and a leader elected at that point can never take over. So the node is removed
 /// first, and rejoins by itself.
 final class Membership {
+  /// The file that a directory has until it has first caught up with a leader. It may replace the
+  /// directory of the quorum's first node, and then passes the configuration in which that was the
+  /// only voter. It would elect itself there.
+  static final String CATCHING_UP = "catching-up";
+
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
   private static final Duration ATTEMPT = Duration.ofSeconds(2);
@@ -46,10 +52,12 @@ final class Membership {
   private final Host host;
   private final QuorumTransport transport;
   private final RaftPeer self;
+  private final Path directory;
   private final Engine engine;
   private final ReentrantLock lock = new ReentrantLock();
   private final AtomicBoolean isAsking = new AtomicBoolean();
 
+  private volatile boolean isCatchingUp;
   private volatile Deadline nextConfirmation;
   private volatile Deadline replacedAt = Deadline.NEVER;
 
@@ -80,10 +88,13 @@ final class Membership {
     void fail(IOException reason);
   }
 
-  Membership(Host host, QuorumTransport transport, Voter self, Engine engine) {
+  Membership(Host host, QuorumTransport transport, QuorumSettings settings, Engine engine)
+      throws IOException {
     this.host = host;
     this.transport = transport;
-    this.self = Peers.peer(self);
+    this.self = Peers.peer(settings.self());
+    this.directory = settings.directory();
+    this.isCatchingUp = host.disk().exists(directory.resolve(CATCHING_UP));
     this.engine = engine;
     this.nextConfirmation = host.clock().deadlineIn(CONFIRMATION_INTERVAL);
   }
@@ -98,14 +109,24 @@ final class Membership {
     lock.lock();
     try {
       boolean votes = isAmong(newest.getCurrentPeers());
-      if (!Objects.equals(votes, isVoter) && engine.standForElection(votes)) {
-        isVoter = votes;
+      boolean stands = votes && !(isCatchingUp && newest.getCurrentPeers().size() == 1);
+      if (!Objects.equals(stands, isVoter) && engine.standForElection(stands)) {
+        isVoter = stands;
       }
       if (!votes && !isAmong(newest.getCurrentPeers(RaftPeerRole.LISTENER))) {
         onForgotten();
       }
     } finally {
       lock.unlock();
+    }
+  }
+
+  void noteCaughtUp() throws IOException {
+    if (isCatchingUp) {
+      host.disk().delete(directory.resolve(CATCHING_UP));
+      host.disk().forceDirectory(directory);
+      isCatchingUp = false;
+      review();
     }
   }
 

@@ -69,6 +69,9 @@ final class QuorumDirectory {
     if (isJoining) {
       write(disk, unfinished.resolve(Joining.MARK), "");
     }
+    if (settings.voters().isEmpty()) {
+      write(disk, unfinished.resolve(Membership.CATCHING_UP), "");
+    }
     VoteShadow.create(host, unfinished, group, term);
     Founders.create(host, unfinished, settings.self().nodeId(), settings.voters().size());
     disk.rename(unfinished, directory);

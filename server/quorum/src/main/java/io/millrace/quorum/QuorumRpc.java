@@ -84,6 +84,9 @@ final class QuorumRpc implements RaftServerRpc {
 
     Witnesses witnesses();
 
+    /// Called when this log has everything that its leader has committed.
+    void onCaughtUp() throws IOException;
+
     ElectionTimeout electionTimeout();
 
     boolean isOpen();
@@ -413,7 +416,7 @@ final class QuorumRpc implements RaftServerRpc {
     AppendEntriesReplyProto reply =
         (AppendEntriesReplyProto) CompletableFuture.anyOf(appended, stopped).join();
     if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && isComplete(request)) {
-      wiring.witnesses().noteCaughtUp();
+      wiring.onCaughtUp();
     }
     return reply;
   }

@@ -59,6 +59,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private final VoteShadow shadow;
   private final SnapshotFiles snapshots;
   private final Founders founders;
+  private final WitnessedEngine witnessed;
   private final Witnesses witnesses;
   private final Followers followers = new Followers();
   private final Callbacks callbacks = new Callbacks();
@@ -87,7 +88,8 @@ public final class RatisMetadataLog implements MetadataLog {
       QuorumTransport transport,
       VoteShadow shadow,
       Founders founders,
-      WitnessFile witnessFile) {
+      WitnessFile witnessFile)
+      throws IOException {
     this.host = host;
     this.incarnation = host.entropy().nextLong();
     this.settings = settings;
@@ -96,19 +98,17 @@ public final class RatisMetadataLog implements MetadataLog {
     this.shadow = shadow;
     this.snapshots = new SnapshotFiles(host);
     this.founders = founders;
+    this.witnessed =
+        new WitnessedEngine(
+            settings.self(),
+            shadow,
+            this::division,
+            reason -> Objects.requireNonNull(handOver).fail(reason));
     this.witnesses =
         new Witnesses(
-            host.clock(),
-            settings.self().nodeId(),
-            witnessFile,
-            this.transport,
-            new WitnessedEngine(
-                settings.self(),
-                shadow,
-                this::division,
-                reason -> Objects.requireNonNull(handOver).fail(reason)));
+            host.clock(), settings.self().nodeId(), witnessFile, this.transport, witnessed);
     this.leaderProbe = new LeaderProbe(host, this.transport, this::division);
-    this.membership = new Membership(host, this.transport, settings.self(), callbacks);
+    this.membership = new Membership(host, this.transport, settings, callbacks);
     this.notes = new ProgressNotes(host.clock(), callbacks);
     this.electionTimeout =
         new ElectionTimeout(settings.electionTimeoutMax(), this::setElectionTimeout);
@@ -169,6 +169,27 @@ public final class RatisMetadataLog implements MetadataLog {
     // The progress is stored in the background.
     boolean isEmpty = shadow.committedIndex() < 0 && quorum().describe().highWatermark() <= 0;
     return new Quorum.Candidate(isEmpty, isReady.getAsBoolean(), logDirectoryId);
+  }
+
+  private Candidates.History history() {
+    long index = shadow.committedIndex();
+    int id = settings.self().nodeId();
+    if (index < 0) {
+      boolean isFounding =
+          founders.hasPeers()
+              || settings.voters().stream().map(Quorum.Voter::nodeId).toList().equals(List.of(id));
+      return new Candidates.History(isFounding, index, Witnesses.NO_CHECKSUM);
+    }
+    Quorum.Description now = quorum().describe();
+    try {
+      return isOpen
+          ? new Candidates.History(
+              now.leaderId() == id && now.voters().size() == 1, index, witnessed.checksum(index))
+          : Candidates.History.CLOSED;
+    } catch (IOException e) {
+      LOG.warn("Cannot read index {} of the metadata log: {}", index, e.getMessage());
+      return Candidates.History.CLOSED;
+    }
   }
 
   /// The callbacks for the engine's parts and ours.
@@ -336,6 +357,12 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     @Override
+    public void onCaughtUp() throws IOException {
+      witnesses.noteCaughtUp();
+      membership.noteCaughtUp();
+    }
+
+    @Override
     public void onForgotten() {
       membership.onForgotten();
     }
@@ -448,7 +475,15 @@ public final class RatisMetadataLog implements MetadataLog {
     }
     quorum =
         new RatisQuorum(
-            host.clock(), settings, addresses, started, machine, newLeader, followers, transport);
+            host.clock(),
+            settings,
+            addresses,
+            started,
+            machine,
+            newLeader,
+            followers,
+            transport,
+            witnessed);
     isOpen = true;
     addresses.compare(division().getRaftConf());
     noteTask = host.tasks().startDedicated("metadata-progress", () -> notes.run(() -> isOpen));
@@ -520,7 +555,7 @@ public final class RatisMetadataLog implements MetadataLog {
   public ByteBuffer answer(ByteBuffer message) throws IOException, InterruptedException {
     QuorumRpc current = rpc;
     return switch (RpcMessage.kind(message)) {
-      case RpcMessage.PING -> new Candidates.Pong(describeSelf(), incarnation).encode();
+      case RpcMessage.PING -> new Candidates.Pong(describeSelf(), incarnation, history()).encode();
       case RpcMessage.EXCHANGE_MARKS ->
           founders.answer(RpcMessage.content(message), settings.voters());
       case RpcMessage.PROGRESS ->

@@ -77,7 +77,8 @@ final class RatisQuorum implements Quorum {
       LogStateMachine machine,
       Leader leader,
       Followers followers,
-      QuorumTransport transport) {
+      QuorumTransport transport,
+      Witnesses.Engine log) {
     this.clock = clock;
     this.settings = settings;
     this.addresses = addresses;
@@ -85,7 +86,7 @@ final class RatisQuorum implements Quorum {
     this.machine = machine;
     this.leader = leader;
     this.followers = followers;
-    this.candidates = new Candidates(clock, transport, this::checkIsNew);
+    this.candidates = new Candidates(clock, transport, log, this::checkIsNew);
     this.changes = new Reconfigurations(clock, engine);
   }
 

@@ -282,11 +282,14 @@ final class Witnesses {
     }
   }
 
+  static boolean differ(long checksum, long other) {
+    return checksum != NO_CHECKSUM && other != NO_CHECKSUM && checksum != other;
+  }
+
   private void compareLogs(Note note) throws IOException {
     long index = note.own().committedIndex();
     long own = index <= engine.progress().committedIndex() ? engine.checksum(index) : NO_CHECKSUM;
-    boolean differs =
-        own != NO_CHECKSUM && note.checksum() != NO_CHECKSUM && own != note.checksum();
+    boolean differs = differ(own, note.checksum());
     lock.lock();
     try {
       if (differs) {

@@ -186,7 +186,8 @@ final class CuttableNetwork {
         throw new SocketTimeoutException("no answer in time"); // as the broker's connections do
       }
       if (twins.contains(to)) {
-        return new Candidates.Pong(Quorum.Candidate.UNKNOWN, 1).encode();
+        return new Candidates.Pong(Quorum.Candidate.UNKNOWN, 1, Candidates.History.UNKNOWN)
+            .encode();
       }
       @Nullable RatisMetadataLog node = nodes.get(to.nodeId());
       if (node == null || !to.equals(whereItIs(to))) {

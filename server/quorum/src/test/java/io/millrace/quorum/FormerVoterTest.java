@@ -85,6 +85,69 @@ final class FormerVoterTest {
   }
 
   @Test
+  void itDiffersFromTheVoterOfAnotherQuorum() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      Quorum leader = quorum.start(1, TestQuorum.voters(1)).log().quorum();
+      quorum.commit("alone");
+      Quorum other = quorum.start(2, TestQuorum.voters(2)).log().quorum();
+      assertThatThrownBy(() -> leader.addVoter(SECOND, Deadline.NEVER))
+          .hasMessageContaining("belongs to another quorum");
+      assertThat(leader.describe().voters()).containsExactly(TestQuorum.voter(1));
+      assertThat(other.describe().voters()).containsExactly(SECOND);
+    }
+  }
+
+  @Test
+  void itDiffersFromAVoterWhoseQuorumHasNoLeader() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.startAll(2, 3);
+      quorum.awaitEverywhere(quorum.commit("theirs"));
+      quorum.stop(2);
+      quorum.stop(3);
+      Quorum leader = quorum.start(1, TestQuorum.voters(1)).log().quorum();
+      for (int i = 0; i < 10; i++) {
+        quorum.commit("ours" + i);
+      }
+      quorum.start(2, TestQuorum.voters(2, 3));
+      assertThatThrownBy(() -> leader.addVoter(SECOND, Deadline.NEVER))
+          .hasMessageContaining("belongs to another quorum");
+    }
+  }
+
+  @Test
+  void aFounderWithANewDirectoryDoesNotLeadTheQuorumOfItsPast() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 1000)) {
+      Voter founder = TestQuorum.voter(1);
+      quorum.start(1, List.of(founder));
+      // More than one request holds.
+      for (int i = 0; i < 3; i++) {
+        quorum.commit("alone" + i, EngineSettings.LARGEST_CONTENT / 40_000, 20_000);
+      }
+      Quorum second = quorum.start(2, List.of()).log().quorum();
+      quorum.change(leader -> leader.addVoter(SECOND, Deadline.NEVER));
+      quorum.change(leader -> leader.removeVoter(1, founder.directoryId(), Deadline.NEVER));
+      quorum.await("an observer", () -> !second.describe().observers().isEmpty());
+      quorum.stop(1);
+      QuorumDirectory.delete(quorum.host.disk(), quorum.settings(1, List.of()).directory());
+      quorum.network.loseEntriesIf(entry -> entry.getConfigurationEntry().getPeersCount() > 1);
+      RatisMetadataLog wiped = quorum.start(1, List.of()).log();
+      quorum.await("the first entries", () -> wiped.flushedIndex() > 0);
+      quorum.network.isolate(1, List.of(2));
+      quorum.stop(1);
+      TestQuorum.Node alone = quorum.start(1, List.of());
+      assertThat(alone.log().quorum().describe().voters()).containsExactly(founder);
+      // Several election timeouts.
+      quorum.host.clock().sleep(Duration.ofSeconds(2));
+      assertThat(alone.recorder().leadingEpoch()).isNegative();
+      quorum.network.heal();
+      quorum.change(leader -> leader.addVoter(founder, Deadline.NEVER));
+      quorum.change(leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
+      quorum.commit("alone again");
+      assertThat(quorum.leader().id()).isEqualTo(1);
+    }
+  }
+
+  @Test
   void itHasAnotherAddress() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
       var _ = startWithObserver(quorum);
