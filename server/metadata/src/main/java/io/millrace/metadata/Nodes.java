@@ -23,6 +23,8 @@ import org.pcollections.TreePMap;
 /// The registered brokers and controllers, by id: a part of the [ClusterImage]. Each `apply`
 /// returns the nodes after one record, and adds the ids of changed brokers to `changed`.
 ///
+/// @param storage also has the stamps of a broker that was only unregistered. It may return with an
+///   old copy of its directories, while partitions still count on it
 /// @param removed the last registration of brokers that an operator has removed. It stays when the
 ///   id is used again, because the old machine may return. Its log directories include those of the
 ///   machines that were removed under that id before, newest first
@@ -40,6 +42,11 @@ public record Nodes(
   /// The storage of a broker.
   public BrokerStorage storageOf(int broker) {
     return storage.getOrDefault(broker, BrokerStorage.UNKNOWN);
+  }
+
+  /// Whether the last broker with this id was removed, and not only unregistered.
+  public boolean isRemoved(int id) {
+    return removed.containsKey(id) && !storage.containsKey(id);
   }
 
   Nodes apply(RegisterBrokerRecord record, Set<Integer> changed) {
@@ -69,13 +76,23 @@ public record Nodes(
     changed.add(record.brokerId());
     int id = record.brokerId();
     @Nullable Broker last = brokers.get(id);
+    if (last != null && last.mode() == BrokerMode.REMOVED) {
+      return new Nodes(
+          brokers.minus(id),
+          controllers,
+          storage.minus(id),
+          removed.plus(id, withEarlierDirectories(last)));
+    }
+    List<DirectoryStatus> stamps =
+        storageOf(id).directories().stream()
+            .map(each -> new DirectoryStatus(each.id(), each.stamp(), Impairment.NONE))
+            .toList();
+    BrokerStorage kept = new BrokerStorage(BrokerStorage.UNKNOWN.maxPartitions(), stamps);
     return new Nodes(
         brokers.minus(id),
         controllers,
-        storage.minus(id),
-        last != null && last.mode() == BrokerMode.REMOVED
-            ? removed.plus(id, withEarlierDirectories(last))
-            : removed);
+        stamps.isEmpty() ? storage.minus(id) : storage.plus(id, kept),
+        removed);
   }
 
   private Broker withEarlierDirectories(Broker last) {
@@ -135,6 +152,13 @@ public record Nodes(
               .brokerEpoch(broker.epoch())
               .build());
     }
+    storage
+        .minusAll(brokers.keySet())
+        .forEach(
+            (id, stamps) -> {
+              records.add(stamps.toRecord().brokerId(id).build());
+              records.add(UnregisterBrokerRecord.builder().brokerId(id).build());
+            });
     brokers.values().forEach(broker -> records.add(broker.toRecord(storageOf(broker.id()))));
     controllers.values().forEach(controller -> records.add(controller.toRecord()));
     return records;

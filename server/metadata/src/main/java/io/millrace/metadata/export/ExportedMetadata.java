@@ -30,6 +30,7 @@ import io.millrace.metadata.record.RegisterControllerRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
 import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.record.TopicRecord;
+import io.millrace.metadata.record.UnregisterBrokerRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -74,7 +75,8 @@ public final class ExportedMetadata {
           RegisterControllerRecord.class,
           RemoveTopicRecord.class,
           TableRecord.class,
-          TopicRecord.class);
+          TopicRecord.class,
+          UnregisterBrokerRecord.class);
 
   private static final int SNAPSHOT_EPOCH = 1;
 

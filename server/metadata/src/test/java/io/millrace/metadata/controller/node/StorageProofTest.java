@@ -7,6 +7,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.Impairment;
 import io.millrace.metadata.record.RegisterBrokerRecord;
+import io.millrace.metadata.record.UnregisterBrokerRecord;
 import io.millrace.protocol.Uuid;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +28,21 @@ final class StorageProofTest {
     StorageProof sent =
         new StorageProof(stamped(20), -1, List.of(), Map.of(DIRECTORY, seenRecorded), -1);
     return StorageProof.of(sent.toRequest().build()).mismatch(1, grown);
+  }
+
+  @Test
+  void anOldDirectoryIsRecognisedAfterItsBrokerWasUnregistered() {
+    ClusterImage image =
+        ClusterImage.EMPTY.applyAll(
+            1,
+            List.of(
+                stamped(20).toRecord().brokerId(1).build(),
+                UnregisterBrokerRecord.builder().brokerId(1).build()));
+    ClusterImage loaded = ClusterImage.EMPTY.applyAll(1, image.toRecords());
+    assertThat(loaded.nodes()).isEqualTo(image.nodes());
+    assertThat(loaded.broker(1)).isEmpty();
+    var proof = new StorageProof(stamped(10), -1, List.of(), Map.of(), -1);
+    assertThat(proof.rolledBack(loaded.nodes().storageOf(1))).containsExactly(DIRECTORY);
   }
 
   @Test
