@@ -79,7 +79,8 @@ final class Survey {
     Optional<Broker> broker = image.broker(id);
     BrokerMode mode = image.mode(id);
     BrokerView.Role role;
-    if (mode.isLeaving()) {
+    // An undelete may bring back the assignments of a removed broker.
+    if (mode.isLeaving() || image.nodes().isRemoved(id)) {
       role = BrokerView.Role.DRAINING;
       abandoned.add(id);
     } else if (mode == BrokerMode.MAINTENANCE) {
