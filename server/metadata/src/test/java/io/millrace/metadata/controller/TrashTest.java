@@ -130,6 +130,8 @@ final class TrashTest {
     "2:5, NONE, 2",
     "1:5 2:4?, NONE, 1",
     "1:5? 2:4?, NONE, 1",
+    "1:4? 2 3:5?, NONE, 3",
+    "1:5? 2 3:5?, NONE, 1",
     "1:5? 3:5, REPLICA_NOT_AVAILABLE, ''",
     "1 3:5, REPLICA_NOT_AVAILABLE, ''",
     "1 2 3:5, KAFKA_STORAGE_ERROR, ''"

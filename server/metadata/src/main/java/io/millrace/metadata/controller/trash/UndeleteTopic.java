@@ -153,12 +153,26 @@ public record UndeleteTopic(
               .max()
               .orElse(-1);
       complete.values().removeIf(copy -> copy.endOffset() < committed);
+      complete.putAll(longerThan(Collections.max(complete.values(), BY_LENGTH), before, copies));
       Copy longest = Collections.max(complete.values(), BY_LENGTH);
       complete.values().removeIf(copy -> BY_LENGTH.compare(copy, longest) < 0);
     } else {
       complete.clear();
     }
     return before.replicas().stream().filter(complete::containsKey).toList();
+  }
+
+  /// The copies that have all committed records of `best`, and more. If a restored disk has
+  /// shortened `best`, a replica that was out of sync may have committed records that it lacks.
+  private static Map<Integer, Copy> longerThan(
+      Copy best, Partition before, Map<Integer, Copy> copies) {
+    Map<Integer, Copy> longer = new TreeMap<>(best.leaderEpoch() < 0 ? Map.of() : copies);
+    longer
+        .values()
+        .removeIf(
+            copy ->
+                copy.leaderEpoch() < before.uncleanEpoch() || BY_LENGTH.compare(copy, best) <= 0);
+    return longer;
   }
 
   /// The brokers that had all committed records, and may still turn up with them.
