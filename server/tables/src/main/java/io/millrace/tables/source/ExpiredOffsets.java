@@ -67,7 +67,7 @@ public final class ExpiredOffsets {
   /// The policy may have changed since, and a replica that has copied a gap has purged nothing.
   private boolean mayHaveExpired(long offset) throws IOException {
     var policy = partition.log().config().retention();
-    return (policy.isCompacting() && policy.isDeleting())
+    return (policy.isCompacting() && policy.isDeleting() && policy.ms() >= 0)
         || offset < partition.log().reshaping().purged().get();
   }
 
