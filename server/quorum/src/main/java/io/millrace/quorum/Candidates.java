@@ -10,7 +10,8 @@ import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +19,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param precondition checked before each request, so that a wait ends with its reason
 record Candidates(
-    Clock clock, QuorumTransport transport, Witnesses.Engine log, Precondition precondition) {
+    Clock clock,
+    QuorumTransport transport,
+    WitnessedEngine.Source engine,
+    Precondition precondition) {
   private static final Logger LOG = LoggerFactory.getLogger(Candidates.class);
 
   /// The timeout of one request, which includes its login.
@@ -54,14 +58,15 @@ record Candidates(
   ///
   /// @param incarnation a random number that differs for each process; 0 from earlier versions
   record Pong(Candidate candidate, long incarnation, History history) {
-    private static final int BYTES = 1 + 5 * Long.BYTES;
+    private static final int BYTES = 1 + 3 * Long.BYTES;
+    private static final int HISTORY_BYTES = 2 * Long.BYTES;
     private static final int EMPTY = 1;
     private static final int STARTING = 2;
     private static final int OWN_HISTORY = 4;
 
     ByteBuffer encode() {
       return RpcMessage.answer(
-          ByteBuffer.allocate(BYTES)
+          ByteBuffer.allocate(BYTES + HISTORY_BYTES)
               .put(
                   (byte)
                       ((candidate.isEmpty() ? EMPTY : 0)
@@ -79,13 +84,15 @@ record Candidates(
       if (RpcMessage.kind(response) != RpcMessage.ANSWER || response.remaining() <= BYTES) {
         return new Pong(Candidate.UNKNOWN, 0, History.UNKNOWN);
       }
-      ByteBuffer in = response.slice(response.position() + 1, BYTES);
+      ByteBuffer in = response.slice(response.position() + 1, response.remaining() - 1);
       int flags = in.get();
       var directoryId = new Uuid(in.getLong(), in.getLong());
       return new Pong(
           new Candidate((flags & EMPTY) != 0, (flags & STARTING) == 0, directoryId),
           in.getLong(),
-          new History((flags & OWN_HISTORY) != 0, in.getLong(), in.getLong()));
+          in.remaining() < HISTORY_BYTES
+              ? History.UNKNOWN
+              : new History((flags & OWN_HISTORY) != 0, in.getLong(), in.getLong()));
     }
   }
 
@@ -146,9 +153,10 @@ record Candidates(
     if (theirs.equals(History.CLOSED)) {
       throw new IOException("it has not finished its start");
     }
+    RaftLog log = engine.division().getRaftLog();
     if (theirs.isOwn
-        || theirs.index > log.logEnd().getIndex()
-        || Witnesses.differ(theirs.checksum, checksum(theirs.index))) {
+        || theirs.index > log.getNextIndex() - 1
+        || Witnesses.differ(theirs.checksum, checksum(log, theirs.index))) {
       throw new CommandFailedException(
           ErrorCode.INVALID_VOTER_KEY,
           "Node %d at %s:%d belongs to another quorum with the same cluster id. To add it, move its directories aside, and start it with controller.quorum.bootstrap.servers in place of controller.quorum.voters"
@@ -156,12 +164,34 @@ record Candidates(
     }
   }
 
-  private long checksum(long index) throws IOException {
+  /// Checks a node that asks to become an observer. Returns false if it does not respond.
+  boolean hasSameHistory(Voter node) throws CommandFailedException, InterruptedException {
     try {
-      return log.checksum(index);
-    } catch (RaftLogIOException e) {
+      refuseOtherHistory(node, ping(node, clock.deadlineIn(PING_TIMEOUT)).history());
+      return true;
+    } catch (IOException e) {
+      LOG.debug("Node {} does not respond: {}", node.nodeId(), e.getMessage());
+      return false;
+    }
+  }
+
+  /// The checksum of an entry. Unlike that of [Witnesses], it includes the voters of a
+  /// configuration.
+  static long checksum(RaftLog log, long index) {
+    try {
+      long checksum = WitnessedEngine.checksum(log, index);
+      LogEntryProto entry = checksum == Witnesses.NO_CHECKSUM ? null : log.get(index);
+      return entry == null
+          ? Witnesses.NO_CHECKSUM
+          : checksum
+              ^ Integer.toUnsignedLong(
+                  entry.getConfigurationEntry().getPeersList().stream()
+                      .map(peer -> peer.getId().toStringUtf8())
+                      .toList()
+                      .hashCode());
+    } catch (IOException e) {
       LOG.warn("Cannot read index {} of the metadata log: {}", index, e.getMessage());
-      return Witnesses.NO_CHECKSUM; // A snapshot replaces damaged entries too.
+      return Witnesses.NO_CHECKSUM; // A snapshot replaces damaged entries.
     }
   }
 

@@ -22,11 +22,11 @@ final class EngineSettings {
 
   private EngineSettings() {}
 
-  static RaftProperties of(QuorumSettings settings) {
+  static RaftProperties of(QuorumSettings settings, boolean isCatchingUp) {
     RaftProperties properties = new RaftProperties();
     properties.set("raft.rpc.type", QuorumRpcType.class.getName());
     RaftServerConfigKeys.setStorageDir(properties, List.of(settings.directory().toFile()));
-    time(properties, settings);
+    time(properties, settings, isCatchingUp);
     log(properties);
 
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
@@ -40,13 +40,15 @@ final class EngineSettings {
     return properties;
   }
 
-  private static void time(RaftProperties properties, QuorumSettings settings) {
+  private static void time(
+      RaftProperties properties, QuorumSettings settings, boolean isCatchingUp) {
     TimeDuration min = millis(settings.electionTimeoutMin());
     TimeDuration max = millis(settings.electionTimeoutMax());
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
     boolean isAlone =
-        settings.voters().size() == 1
+        !isCatchingUp
+            && settings.voters().size() == 1
             && settings.voters().getFirst().nodeId() == settings.self().nodeId();
     // A sole voter has no peers to wait for, and an early election does no harm.
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(

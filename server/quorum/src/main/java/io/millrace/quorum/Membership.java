@@ -102,12 +102,12 @@ final class Membership {
   /// Acts on the newest configuration on this node, committed or not. Called by any thread when
   /// there may be a new one.
   void review() throws IOException {
-    RaftConfiguration newest = engine.division().getRaftConf();
-    if (newest.getCurrentPeers().isEmpty()) {
-      return; // a new node that has not been added yet
-    }
     lock.lock();
     try {
+      RaftConfiguration newest = engine.division().getRaftConf();
+      if (newest.getCurrentPeers().isEmpty()) {
+        return; // a new node that has not been added yet
+      }
       boolean votes = isAmong(newest.getCurrentPeers());
       boolean stands = votes && !(isCatchingUp && newest.getCurrentPeers().size() == 1);
       if (!Objects.equals(stands, isVoter) && engine.standForElection(stands)) {
@@ -119,6 +119,10 @@ final class Membership {
     } finally {
       lock.unlock();
     }
+  }
+
+  boolean isCatchingUp() {
+    return isCatchingUp;
   }
 
   void noteCaughtUp() throws IOException {

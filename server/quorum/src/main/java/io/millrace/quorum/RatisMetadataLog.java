@@ -59,7 +59,6 @@ public final class RatisMetadataLog implements MetadataLog {
   private final VoteShadow shadow;
   private final SnapshotFiles snapshots;
   private final Founders founders;
-  private final WitnessedEngine witnessed;
   private final Witnesses witnesses;
   private final Followers followers = new Followers();
   private final Callbacks callbacks = new Callbacks();
@@ -98,7 +97,7 @@ public final class RatisMetadataLog implements MetadataLog {
     this.shadow = shadow;
     this.snapshots = new SnapshotFiles(host);
     this.founders = founders;
-    this.witnessed =
+    var witnessed =
         new WitnessedEngine(
             settings.self(),
             shadow,
@@ -184,10 +183,11 @@ public final class RatisMetadataLog implements MetadataLog {
     try {
       return isOpen
           ? new Candidates.History(
-              now.leaderId() == id && now.voters().size() == 1, index, witnessed.checksum(index))
+              now.leaderId() == id && now.voters().size() == 1,
+              index,
+              Candidates.checksum(division().getRaftLog(), index))
           : Candidates.History.CLOSED;
     } catch (IOException e) {
-      LOG.warn("Cannot read index {} of the metadata log: {}", index, e.getMessage());
       return Candidates.History.CLOSED;
     }
   }
@@ -346,7 +346,7 @@ public final class RatisMetadataLog implements MetadataLog {
       membership.confirm();
       DivisionInfo info = division().getInfo();
       if (info.isLeaderReady()) {
-        witnesses.noteCaughtUp();
+        onCaughtUp();
       }
       addresses.explainSilence(division().getRaftConf(), info.getLeaderId() != null, host.clock());
     }
@@ -454,7 +454,7 @@ public final class RatisMetadataLog implements MetadataLog {
             .setServerId(Peers.id(settings.self()))
             .setGroup(RaftGroup.valueOf(group, Peers.peers(settings.voters())))
             .setStateMachine(machine)
-            .setProperties(EngineSettings.of(settings))
+            .setProperties(EngineSettings.of(settings, membership.isCatchingUp()))
             .setParameters(parameters)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
@@ -475,15 +475,7 @@ public final class RatisMetadataLog implements MetadataLog {
     }
     quorum =
         new RatisQuorum(
-            host.clock(),
-            settings,
-            addresses,
-            started,
-            machine,
-            newLeader,
-            followers,
-            transport,
-            witnessed);
+            host.clock(), settings, addresses, started, machine, newLeader, followers, transport);
     isOpen = true;
     addresses.compare(division().getRaftConf());
     noteTask = host.tasks().startDedicated("metadata-progress", () -> notes.run(() -> isOpen));

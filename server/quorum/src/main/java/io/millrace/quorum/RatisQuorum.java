@@ -77,8 +77,7 @@ final class RatisQuorum implements Quorum {
       LogStateMachine machine,
       Leader leader,
       Followers followers,
-      QuorumTransport transport,
-      Witnesses.Engine log) {
+      QuorumTransport transport) {
     this.clock = clock;
     this.settings = settings;
     this.addresses = addresses;
@@ -86,7 +85,7 @@ final class RatisQuorum implements Quorum {
     this.machine = machine;
     this.leader = leader;
     this.followers = followers;
-    this.candidates = new Candidates(clock, transport, log, this::checkIsNew);
+    this.candidates = new Candidates(clock, transport, engine::division, this::checkIsNew);
     this.changes = new Reconfigurations(clock, engine);
   }
 
@@ -251,7 +250,7 @@ final class RatisQuorum implements Quorum {
     if (!isFollowing) {
       replaceObserver(node, now -> now, deadline);
     }
-    if (!candidates.awaitReady(node, this::observe, deadline)) {
+    if (!candidates.awaitReady(node, this::tryAddObserver, deadline)) {
       replaceObserver(node, now -> now, deadline);
       throw new CommandFailedException(
           ErrorCode.INVALID_VOTER_KEY,
@@ -406,6 +405,14 @@ final class RatisQuorum implements Quorum {
   /// Makes a node that is no voter an observer at its present address. Returns whether it is one by
   /// now, or a voter again. If not, the node must ask again.
   boolean observe(Voter node) throws CommandFailedException, InterruptedException {
+    Nodes before = changes.nodesAsLeader();
+    boolean isKnown =
+        Stream.concat(before.voters().stream(), before.observers().stream())
+            .anyMatch(each -> each.nodeId() == node.nodeId());
+    return (isKnown || candidates.hasSameHistory(node)) && tryAddObserver(node);
+  }
+
+  private boolean tryAddObserver(Voter node) throws CommandFailedException, InterruptedException {
     if (!changing.tryLock()) {
       return false;
     }

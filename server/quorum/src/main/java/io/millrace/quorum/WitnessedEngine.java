@@ -47,7 +47,10 @@ record WitnessedEngine(
 
   @Override
   public long checksum(long index) throws IOException {
-    RaftLog log = source.division().getRaftLog();
+    return checksum(source.division().getRaftLog(), index);
+  }
+
+  static long checksum(RaftLog log, long index) throws IOException {
     LogEntryProto entry;
     try {
       entry = index < Math.max(0, log.getStartIndex()) ? null : log.get(index);

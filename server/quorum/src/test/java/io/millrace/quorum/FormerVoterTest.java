@@ -134,7 +134,7 @@ final class FormerVoterTest {
       quorum.await("the first entries", () -> wiped.flushedIndex() > 0);
       quorum.network.isolate(1, List.of(2));
       quorum.stop(1);
-      TestQuorum.Node alone = quorum.start(1, List.of());
+      TestQuorum.Node alone = quorum.start(1, List.of(founder));
       assertThat(alone.log().quorum().describe().voters()).containsExactly(founder);
       // Several election timeouts.
       quorum.host.clock().sleep(Duration.ofSeconds(2));
