@@ -10,6 +10,7 @@ import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.LongUnaryOperator;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
@@ -17,11 +18,13 @@ import org.slf4j.LoggerFactory;
 
 /// Asks the nodes that are to become voters who they are, and whether they have started.
 ///
+/// @param endOffsets the offset after an entry of this log, or -1
 /// @param precondition checked before each request, so that a wait ends with its reason
 record Candidates(
     Clock clock,
     QuorumTransport transport,
     WitnessedEngine.Source engine,
+    LongUnaryOperator endOffsets,
     Precondition precondition) {
   private static final Logger LOG = LoggerFactory.getLogger(Candidates.class);
 
@@ -47,11 +50,12 @@ record Candidates(
   /// The last committed entry of a node.
   ///
   /// @param isOwn whether the node founds a quorum, or leads one alone
-  record History(boolean isOwn, long index, long checksum) {
-    static final History UNKNOWN = new History(false, -1, Witnesses.NO_CHECKSUM);
+  /// @param endOffset the offset after it, or -1. It differs if the entry follows another history
+  record History(boolean isOwn, long index, long checksum, long endOffset) {
+    static final History UNKNOWN = new History(false, -1, Witnesses.NO_CHECKSUM, -1);
 
     /// The node has entries, but has not opened its log yet.
-    static final History CLOSED = new History(false, -2, Witnesses.NO_CHECKSUM);
+    static final History CLOSED = new History(false, -2, Witnesses.NO_CHECKSUM, -1);
   }
 
   /// The response to a ping. Neither an id nor an address tells two machines apart.
@@ -59,7 +63,7 @@ record Candidates(
   /// @param incarnation a random number that differs for each process; 0 from earlier versions
   record Pong(Candidate candidate, long incarnation, History history) {
     private static final int BYTES = 1 + 3 * Long.BYTES;
-    private static final int HISTORY_BYTES = 2 * Long.BYTES;
+    private static final int HISTORY_BYTES = 3 * Long.BYTES;
     private static final int EMPTY = 1;
     private static final int STARTING = 2;
     private static final int OWN_HISTORY = 4;
@@ -77,6 +81,7 @@ record Candidates(
               .putLong(incarnation)
               .putLong(history.index)
               .putLong(history.checksum)
+              .putLong(history.endOffset)
               .flip());
     }
 
@@ -92,7 +97,7 @@ record Candidates(
           in.getLong(),
           in.remaining() < HISTORY_BYTES
               ? History.UNKNOWN
-              : new History((flags & OWN_HISTORY) != 0, in.getLong(), in.getLong()));
+              : new History((flags & OWN_HISTORY) != 0, in.getLong(), in.getLong(), in.getLong()));
     }
   }
 
@@ -154,7 +159,9 @@ record Candidates(
       throw new IOException("it has not finished its start");
     }
     RaftLog log = engine.division().getRaftLog();
+    long endOffset = endOffsets.applyAsLong(theirs.index);
     if (theirs.isOwn
+        || (Math.min(endOffset, theirs.endOffset) >= 0 && endOffset != theirs.endOffset)
         || theirs.index > log.getNextIndex() - 1
         || Witnesses.differ(theirs.checksum, checksum(log, theirs.index))) {
       throw new CommandFailedException(

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class Leader {
   /// The maximum number of uncommitted entries. Beyond that the next append blocks, and commands
   /// that arrive meanwhile are combined into one entry.
-  private static final int MAX_UNCOMMITTED = 16;
+  static final int MAX_UNCOMMITTED = 16;
 
   /// How long an entry may take to be committed. That is enough for several elections. If a disk
   /// needs longer to fsync a few bytes, its node should not lead.

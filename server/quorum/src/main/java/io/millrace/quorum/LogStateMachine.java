@@ -24,6 +24,8 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Turns the engine's committed entries into records with offsets, in order.
 ///
@@ -36,9 +38,13 @@ import org.jspecify.annotations.Nullable;
 ///    reported as committed, so it is ignored.
 /// 2. The running hash in a valid entry must equal this node's. Otherwise this node's records
 ///    differ from the leader's, and it stops.
+/// 3. Within its term, a leader never goes back, and gives up a few entries after one that the
+///    engine has refused. Any other wrong base offset shows such a difference too.
 ///
 /// Called by one thread of the engine, unless a method says otherwise.
 final class LogStateMachine extends BaseStateMachine {
+  private static final Logger LOG = LoggerFactory.getLogger(LogStateMachine.class);
+
   /// The reply to the append of an invalid entry.
   static final String IGNORED = "ignored";
 
@@ -55,6 +61,8 @@ final class LogStateMachine extends BaseStateMachine {
   private volatile long nextOffset;
   private long hash;
   private int configuredEpoch = -1;
+  private int gapEpoch = -1;
+  private int entriesAfterGap;
 
   /// The owner of the state machine.
   interface Owner {
@@ -97,6 +105,11 @@ final class LogStateMachine extends BaseStateMachine {
   long endOffset(long index) {
     Map.@Nullable Entry<Long, Long> floor = endOffsets.floorEntry(index);
     return floor == null ? -1 : floor.getValue();
+  }
+
+  /// Like [#endOffset], but -1 also for an entry that is not applied yet.
+  long endOffsetAt(long index) {
+    return endOffsets.getOrDefault(index, -1L);
   }
 
   @Override
@@ -167,6 +180,8 @@ final class LogStateMachine extends BaseStateMachine {
         handOver.committed(ours.baseOffset(), ours.epoch(), ours.records());
         nextOffset = ours.baseOffset() + ours.records().size();
         hash = ours.hashAfter();
+      } else if (ours.epoch() == entry.getTerm()) {
+        checkGap(ours);
       }
       updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
       remember(entry.getIndex());
@@ -186,10 +201,27 @@ final class LogStateMachine extends BaseStateMachine {
 
   private void check(LogEntry entry) throws MetadataLogException {
     if (entry.hashBefore() != hash) {
-      throw new MetadataLogException(
-          "The metadata of this node differs from the leader's before offset %d (%s). If the other voters have continued from a backup, later records are in this node's directories only: keep a copy of them. %s"
-              .formatted(entry.baseOffset(), snapshots.file(), QuorumDirectory.REMEDY));
+      throw differs(entry);
     }
+  }
+
+  private void checkGap(LogEntry entry) throws MetadataLogException {
+    entriesAfterGap = entry.epoch() == gapEpoch ? entriesAfterGap + 1 : 1;
+    gapEpoch = entry.epoch();
+    if (entry.baseOffset() < nextOffset || entriesAfterGap > Leader.MAX_UNCOMMITTED) {
+      throw differs(entry);
+    }
+    LOG.warn(
+        "Ignoring metadata from offset {} of epoch {}, because this node is at offset {}",
+        entry.baseOffset(),
+        entry.epoch(),
+        nextOffset);
+  }
+
+  private MetadataLogException differs(LogEntry entry) {
+    return new MetadataLogException(
+        "The metadata of this node differs from the leader's before offset %d (%s). If the other voters have continued from a backup, later records are in this node's directories only: keep a copy of them. %s"
+            .formatted(entry.baseOffset(), snapshots.file(), QuorumDirectory.REMEDY));
   }
 
   @Override

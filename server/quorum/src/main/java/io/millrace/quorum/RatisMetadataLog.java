@@ -177,7 +177,8 @@ public final class RatisMetadataLog implements MetadataLog {
       boolean isFounding =
           founders.hasPeers()
               || settings.voters().stream().map(Quorum.Voter::nodeId).toList().equals(List.of(id));
-      return new Candidates.History(isFounding, index, Witnesses.NO_CHECKSUM);
+      return new Candidates.History(
+          isFounding && !membership.isCatchingUp(), index, Witnesses.NO_CHECKSUM, -1);
     }
     Quorum.Description now = quorum().describe();
     try {
@@ -185,7 +186,8 @@ public final class RatisMetadataLog implements MetadataLog {
           ? new Candidates.History(
               now.leaderId() == id && now.voters().size() == 1,
               index,
-              Candidates.checksum(division().getRaftLog(), index))
+              Candidates.checksum(division().getRaftLog(), index),
+              Objects.requireNonNull(quorum).endOffsetAt(index))
           : Candidates.History.CLOSED;
     } catch (IOException e) {
       return Candidates.History.CLOSED;

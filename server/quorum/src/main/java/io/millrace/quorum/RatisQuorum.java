@@ -85,7 +85,8 @@ final class RatisQuorum implements Quorum {
     this.machine = machine;
     this.leader = leader;
     this.followers = followers;
-    this.candidates = new Candidates(clock, transport, engine::division, this::checkIsNew);
+    this.candidates =
+        new Candidates(clock, transport, engine::division, machine::endOffsetAt, this::checkIsNew);
     this.changes = new Reconfigurations(clock, engine);
   }
 
@@ -176,6 +177,11 @@ final class RatisQuorum implements Quorum {
     return kept.getCurrentPeers().stream()
         .map(RaftPeer::getId)
         .allMatch(id -> id.equals(engine.id()) || matchIndex(id) >= kept.getLogEntryIndex());
+  }
+
+  /// See [LogStateMachine#endOffsetAt].
+  long endOffsetAt(long index) {
+    return machine.endOffsetAt(index);
   }
 
   private long matchIndex(RaftPeerId id) {

@@ -186,7 +186,7 @@ final class Witnesses {
     while (isOpen.getAsBoolean()) {
       try {
         List<Voter> peers = engine.peers();
-        List<Integer> against = divergedVoters();
+        List<Integer> against = divergedAmong(peers);
         for (Voter peer : peers) {
           tryToCompare(peer);
         }
@@ -207,10 +207,11 @@ final class Witnesses {
     }
   }
 
-  private List<Integer> divergedVoters() {
+  /// Observers and removed nodes send notes too, but are no part of a majority.
+  private List<Integer> divergedAmong(List<Voter> peers) {
     lock.lock();
     try {
-      return List.copyOf(diverged);
+      return peers.stream().map(Voter::nodeId).filter(diverged::contains).sorted().toList();
     } finally {
       lock.unlock();
     }

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node that was removed from the voters gets the metadata, whatever has happened while it was
 /// down. Node 1 leads at first.
@@ -144,6 +146,36 @@ final class FormerVoterTest {
       quorum.change(leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
       quorum.commit("alone again");
       assertThat(quorum.leader().id()).isEqualTo(1);
+    }
+  }
+
+  /// The leader sends entries to a known observer without asking for its history.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100})
+  void itEndsIfItHasFoundedAQuorumMeanwhile(int ownRecords) throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 1000)) {
+      quorum.start(1, TestQuorum.voters(1));
+      quorum.commit("ours", 10, 1);
+      quorum.start(2, List.of());
+      quorum.change(leader -> leader.addVoter(SECOND, Deadline.NEVER));
+      quorum.change(leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
+      quorum.await(
+          "an observer", () -> !quorum.node(1).log().quorum().describe().observers().isEmpty());
+      for (int i = 0; i < 3 * Leader.MAX_UNCOMMITTED; i++) {
+        quorum.commit("later" + i);
+      }
+      quorum.stop(2);
+      quorum.stop(1);
+      QuorumDirectory.delete(quorum.host.disk(), quorum.settings(2, List.of()).directory());
+      quorum.start(2, List.of(SECOND));
+      quorum.commit("theirs", ownRecords, 1);
+      quorum.start(1, TestQuorum.voters(1));
+      while (quorum.failures.isEmpty()) {
+        quorum.host.clock().sleep(QuorumRpc.RETRY_PAUSE);
+      }
+      quorum.kill(2);
+      assertThat(quorum.failures.removeFirst()).hasMessageContaining("differs from the leader's");
+      quorum.commit("the only voter goes on");
     }
   }
 
