@@ -275,6 +275,7 @@ public final class BrokerServer {
       ConnectionsPart connections)
       throws IOException {
     closings.push(() -> closeUnder(self.lastEpoch(), node.directories()));
+    controller.runtime().addListener(self::checkNotOlder);
     controller
         .runtime()
         .addListener(new Removal(host.disk(), config, self.incarnation(), whenRemoved));

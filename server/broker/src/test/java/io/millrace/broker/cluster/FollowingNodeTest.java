@@ -77,6 +77,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -321,6 +322,29 @@ final class FollowingNodeTest {
     createDirectly("after");
     assertThat(follower.sees("after")).isTrue();
     assertThat(follower.runtime.image()).isEqualTo(keeper.image());
+  }
+
+  @Test
+  void aFollowerWithAnotherRecordOfTheSameEpochGetsASnapshot() throws Exception {
+    List<FollowMetadataRequest> sent = new CopyOnWriteArrayList<>();
+    Follower follower =
+        new Follower(
+            List.of(KEEPERS_ADDRESS),
+            (_, request, _) -> {
+              sent.add(request);
+              return feed.answer(request);
+            });
+    for (String topic : List.of("first", "second")) {
+      createDirectly(topic);
+      assertThat(follower.sees(topic)).isTrue();
+    }
+    FollowMetadataRequest last = sent.getLast();
+    createDirectly("third");
+    assertThat(feed.answer(last).snapshotEndOffset()).isNegative();
+    assertThat(
+            feed.answer(last.toBuilder().lastChecksum(last.lastChecksum() ^ 1).build())
+                .snapshotEndOffset())
+        .isPositive();
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.millrace.metadata.DiskUse;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.config.Config;
+import io.millrace.metadata.controller.node.SeenStamps;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.BrokerHeartbeatRequest;
@@ -21,6 +22,7 @@ import io.millrace.protocol.message.BrokerHeartbeatResponse;
 import io.millrace.protocol.message.BrokerRegistrationResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
@@ -195,6 +197,14 @@ public final class BrokerLifecycle implements ImageListener {
         .isPresent();
   }
 
+  /// Ends the node if a snapshot has brought metadata from a backup. To be called before the
+  /// replicas see the image, because they would delete the logs that it lacks.
+  public void checkNotOlder(ImageDelta delta) {
+    if (SeenStamps.in(delta.before(), brokerId, brokerEpoch).areMissingIn(delta.after())) {
+      throw new UncheckedIOException(new IOException(registration.disks().olderMetadata()));
+    }
+  }
+
   /// To be called once an image is in effect.
   @Override
   public void onImage(ImageDelta delta) {
@@ -342,6 +352,7 @@ public final class BrokerLifecycle implements ImageListener {
             // The controller unfences this broker once the broker has applied the metadata to its
             // partitions.
             .currentMetadataOffset(metadata.inForce().offset())
+            .recordedStamps(SeenStamps.in(metadata.inForce(), brokerId, brokerEpoch).stamps())
             .wantFence(false)
             .wantShutDown(isLeaving)
             .offlineLogDirs(failedDirectories.get())

@@ -85,6 +85,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
   private int current;
   private long offset;
   private int lastEpoch;
+  private long lastChecksum = -1;
   private int failures;
   private int idlePolls;
   private boolean isUpToDate;
@@ -212,6 +213,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
             .clusterId(clusterId)
             .offset(offset)
             .lastEpoch(lastEpoch)
+            .lastChecksum(lastChecksum)
             .maxWaitMs((int) wait.toMillis())
             .maxBytes(MAX_BYTES);
     snapshot.askWith(request);
@@ -285,6 +287,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
         follower.onSnapshot(response.snapshotEndOffset(), response.snapshotEpoch(), all.get());
         offset = response.snapshotEndOffset() + 1;
         lastEpoch = response.snapshotEpoch();
+        lastChecksum = -1;
       }
       return true;
     }
@@ -299,6 +302,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
       follower.onCommitted(batch.baseOffset(), batch.epoch(), records);
       offset += records.size();
       lastEpoch = batch.epoch();
+      lastChecksum = records.isEmpty() ? lastChecksum : MetadataFeed.checksum(records.getLast());
     }
     return !response.batches().isEmpty();
   }

@@ -28,6 +28,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 
 /// Serves nodes that follow the metadata log without storing it.
 ///
@@ -75,6 +76,13 @@ public final class MetadataFeed implements CommitListener, LeadershipListener {
   private record Batch(long baseOffset, int epoch, List<MetadataRecord> records) {
     long endOffset() {
       return baseOffset + records.size();
+    }
+
+    /// Two histories may use the same epoch.
+    boolean hasLastOf(FollowMetadataRequest follower) {
+      MetadataRecord last = records.get((int) (follower.offset() - 1 - baseOffset));
+      return epoch == follower.lastEpoch()
+          && (follower.lastChecksum() < 0 || follower.lastChecksum() == checksum(last));
     }
 
     Batch from(long offset) {
@@ -198,26 +206,27 @@ public final class MetadataFeed implements CommitListener, LeadershipListener {
       if (request.offset() >= endOffset) {
         return Optional.of(List.of());
       }
-      return from(request.offset(), request.lastEpoch());
+      return from(request);
     } finally {
       lock.unlock();
     }
   }
 
   /// The batches from `offset` on. Empty if they are not in memory, or if the record before them
-  /// has another epoch here. Committed records never change, but a difference would be beyond
-  /// repair, and the check is cheap.
+  /// differs here, as it does after a start from a backup. The follower recognizes that in the
+  /// snapshot.
   ///
   /// Begins with the newest, because most followers lack only that.
   @GuardedBy("lock")
-  private Optional<List<Batch>> from(long offset, int lastEpoch) {
+  private Optional<List<Batch>> from(FollowMetadataRequest request) {
+    long offset = request.offset();
     List<Batch> found = new ArrayList<>();
     Iterator<Batch> newestFirst = batches.descendingIterator();
     long reached = endOffset;
     while (newestFirst.hasNext()) {
       Batch batch = newestFirst.next();
       boolean hasRecordBefore = batch.baseOffset() < offset;
-      if (hasRecordBefore && batch.epoch() != lastEpoch) {
+      if (hasRecordBefore && !batch.hasLastOf(request)) {
         return Optional.empty();
       }
       if (batch.endOffset() > offset) {
@@ -302,6 +311,12 @@ public final class MetadataFeed implements CommitListener, LeadershipListener {
 
   private static List<FramedRecord> frame(List<MetadataRecord> records) {
     return records.stream().map(MetadataFeed::frame).toList();
+  }
+
+  static long checksum(MetadataRecord record) {
+    CRC32C crc = new CRC32C();
+    crc.update(RecordFrame.frame(record));
+    return crc.getValue();
   }
 
   private static FramedRecord frame(MetadataRecord record) {

@@ -13,6 +13,7 @@ import io.millrace.metadata.controller.balance.Balancer;
 import io.millrace.metadata.controller.node.FailDirectories;
 import io.millrace.metadata.controller.node.IsBeyondLog;
 import io.millrace.metadata.controller.node.ReportDirectories;
+import io.millrace.metadata.controller.node.SeenStamps;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.BrokerHeartbeatRequest;
@@ -93,7 +94,7 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
   /// Applies the storage state that the heartbeat reports.
   private ErrorCode prepare(BrokerHeartbeatRequest request) throws InterruptedException {
     try {
-      if (checkAheadOfMetadata(request.currentMetadataOffset())) {
+      if (checkAheadOfMetadata(request)) {
         return ErrorCode.INVALID_REGISTRATION;
       }
       sessions.report(
@@ -108,10 +109,15 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
   }
 
   /// A broker may be ahead of the committed image of this node, so the command decides.
-  private boolean checkAheadOfMetadata(long offset)
+  private boolean checkAheadOfMetadata(BrokerHeartbeatRequest request)
       throws CommandFailedException, InterruptedException {
-    return offset > controller.image().offset()
-        && controller.submit(new IsBeyondLog(offset), clock.deadlineIn(COMMIT_LIMIT));
+    long offset = request.currentMetadataOffset();
+    var stamps =
+        new SeenStamps(request.brokerId(), request.brokerEpoch(), request.recordedStamps());
+    return (offset > controller.image().offset()
+            && controller.submit(new IsBeyondLog(offset), clock.deadlineIn(COMMIT_LIMIT)))
+        || (stamps.areMissingIn(controller.image())
+            && controller.submit(stamps, clock.deadlineIn(COMMIT_LIMIT)));
   }
 
   private ErrorCode failDirectories(BrokerHeartbeatRequest request)

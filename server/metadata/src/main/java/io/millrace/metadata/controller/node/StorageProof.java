@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller.node;
 
+import io.millrace.metadata.Broker;
 import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DirectoryStatus;
@@ -80,6 +81,10 @@ public record StorageProof(
                 .formatted(known.id(), seen, known.stamp()));
       }
     }
+    if (hasNewerDirectory(brokerId, image)) {
+      return Optional.of(
+          "it has seen a log directory in the metadata that was never registered here");
+    }
     boolean isStranger =
         image.broker(brokerId).isEmpty()
             && !heldTopics.isEmpty()
@@ -87,6 +92,21 @@ public record StorageProof(
     return isStranger
         ? Optional.of("it holds partitions, but the metadata contains neither it nor its topics")
         : Optional.empty();
+  }
+
+  /// Whether the broker, or one of its disks, was added after this metadata. The metadata forgets a
+  /// directory only with a later registration.
+  private boolean hasNewerDirectory(int brokerId, ClusterImage image) {
+    BrokerStorage known = image.nodes().storage().get(brokerId);
+    if (known == null) {
+      return recordedStamps.values().stream().anyMatch(stamp -> stamp >= 0);
+    }
+    long lastStamp =
+        known.directories().stream().mapToLong(DirectoryStatus::stamp).max().orElse(-1);
+    long epoch = image.broker(brokerId).map(Broker::epoch).orElse(lastStamp);
+    return !known.directories().isEmpty()
+        && recordedStamps.entrySet().stream()
+            .anyMatch(each -> known.find(each.getKey()).isEmpty() && each.getValue() > epoch);
   }
 
   /// The directories that are older than the state the cluster last saw.

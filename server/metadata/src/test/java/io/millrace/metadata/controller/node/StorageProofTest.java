@@ -30,6 +30,32 @@ final class StorageProofTest {
     return StorageProof.of(sent.toRequest().build()).mismatch(1, grown);
   }
 
+  private static ClusterImage registered(int broker, long epoch, long stamp) {
+    var registration = stamped(stamp).toRecord().brokerId(broker).brokerEpoch(epoch).build();
+    return ClusterImage.EMPTY.applyAll(1, Collections.nCopies(50, registration));
+  }
+
+  @Test
+  void aBrokerOrDiskThatWasAddedAfterTheBackupIsRefused() {
+    var proof =
+        new StorageProof(BrokerStorage.UNKNOWN, -1, List.of(), Map.of(new Uuid(8, 8), 15L), -1);
+    assertThat(proof.mismatch(1, registered(2, 5, 10))).isPresent();
+    assertThat(proof.mismatch(1, registered(1, 5, 10))).isPresent();
+    assertThat(proof.mismatch(1, registered(1, 20, 20))).as("an old disk that returns").isEmpty();
+  }
+
+  @Test
+  void aRunningBrokerRecognisesRestoredMetadata() {
+    ClusterImage image = registered(1, 5, 15);
+    SeenStamps seen = SeenStamps.in(image, 1, 5);
+    assertThat(List.of(registered(1, 5, 10), registered(1, 3, 4), registered(2, 5, 20)))
+        .allMatch(seen::areMissingIn);
+    ClusterImage unregistered =
+        image.applyAll(1, List.of(UnregisterBrokerRecord.builder().brokerId(1).build()));
+    assertThat(List.of(image, registered(1, 5, 20), registered(1, 30, -1), unregistered))
+        .noneMatch(seen::areMissingIn);
+  }
+
   @Test
   void anOldDirectoryIsRecognisedAfterItsBrokerWasUnregistered() {
     ClusterImage image =
