@@ -68,7 +68,8 @@ record AlterTrashHandler(ControllerReply replies) implements ApiHandler<AlterTra
                           log.directory(),
                           log.isSealed(),
                           log.leaderEpoch(),
-                          log.endOffset()))
+                          log.endOffset(),
+                          log.knownHighWatermark()))
               .toList());
     }
     return new UndeleteTopic(request.topicId(), request.returnEpoch(), request.name(), reports);

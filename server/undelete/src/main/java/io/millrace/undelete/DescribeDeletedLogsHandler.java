@@ -104,6 +104,7 @@ record DescribeDeletedLogsHandler(
                       .isSealed(log.isSealed())
                       .leaderEpoch(log.leaderEpoch())
                       .endOffset(log.endOffset())
+                      .knownHighWatermark(log.highWatermark())
                       .build());
     } catch (IOException e) {
       LOG.warn(

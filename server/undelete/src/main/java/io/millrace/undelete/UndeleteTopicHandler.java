@@ -164,6 +164,7 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
         .isSealed(log.isSealed())
         .leaderEpoch(log.leaderEpoch())
         .endOffset(log.endOffset())
+        .knownHighWatermark(log.knownHighWatermark())
         .build();
   }
 

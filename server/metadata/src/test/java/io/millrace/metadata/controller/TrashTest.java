@@ -81,8 +81,9 @@ final class TrashTest {
     return image.topics().trash();
   }
 
-  /// Undeletes a topic with one partition. Each copy is `broker:end`, with `?` if it is not sealed;
-  /// a broker without an end has responded, but has no copy.
+  /// Undeletes a topic with one partition. Each copy is `broker:end`, with `!` if all is committed,
+  /// `+` for a later epoch and `?` if it is not sealed; a broker without an end has responded, but
+  /// has no copy.
   private Outcome undelete(Uuid id, String name, String... copies) {
     SortedMap<Integer, List<Copy>> reports = new TreeMap<>();
     for (String copy : copies) {
@@ -92,7 +93,13 @@ final class TrashTest {
           copy.length() == 1
               ? List.of()
               : List.of(
-                  new Copy(0, new Uuid(9, broker), !copy.endsWith("?"), 0, copy.charAt(2) - '0')));
+                  new Copy(
+                      0,
+                      new Uuid(9, broker),
+                      !copy.endsWith("?"),
+                      copy.contains("+") ? 1 : 0,
+                      copy.charAt(2) - '0',
+                      copy.contains("!") ? copy.charAt(2) - '0' : 0)));
     }
     return run(
         new UndeleteTopic(
@@ -130,8 +137,11 @@ final class TrashTest {
     "2:5, NONE, 2",
     "1:5 2:4?, NONE, 1",
     "1:5? 2:4?, NONE, 1",
-    "1:4? 2 3:5?, NONE, 3",
-    "1:5? 2 3:5?, NONE, 1",
+    "1:4? 2 3:5!?, NONE, 3",
+    "1:4? 2 3:5?, NONE, 1",
+    "1:5? 2 3:5!?, NONE, 1",
+    "1:5? 2 3:2+?, NONE, 1",
+    "1:5? 2 3:9+?, NONE, 1",
     "1:5? 3:5, REPLICA_NOT_AVAILABLE, ''",
     "1 3:5, REPLICA_NOT_AVAILABLE, ''",
     "1 2 3:5, KAFKA_STORAGE_ERROR, ''"

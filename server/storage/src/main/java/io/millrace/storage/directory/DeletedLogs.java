@@ -61,7 +61,12 @@ public final class DeletedLogs {
   /// @param isSealed whether it was open until the deletion, and was closed cleanly
   /// @param leaderEpoch the latest one; -1 if it is unknown
   /// @param endOffset -1 if it is unknown
-  public record Intact(boolean isSealed, int leaderEpoch, long endOffset) {}
+  /// @param highWatermark -1 if it is unknown
+  public record Intact(boolean isSealed, int leaderEpoch, long endOffset, long highWatermark) {
+    public Intact(boolean isSealed, int leaderEpoch, long endOffset) {
+      this(isSealed, leaderEpoch, endOffset, -1);
+    }
+  }
 
   DeletedLogs(LogHome home, Path directory, LogLoader loader) {
     this.home = home;
@@ -218,10 +223,13 @@ public final class DeletedLogs {
       }
     }
     CheckpointedLog known = state.get();
-    return Optional.of(
+    Intact found =
         known.isExact()
             ? new Intact(true, known.epochs().latestEpoch(), known.offsets().end())
-            : scan(kept, files));
+            : scan(kept, files);
+    return Optional.of(
+        new Intact(
+            found.isSealed, found.leaderEpoch, found.endOffset, known.offsets().highWatermark()));
   }
 
   /// Finds the end of a log in its batches. By their checkpoints, an old copy of a disk may look

@@ -44,8 +44,22 @@ public record UndeleteTopic(
   ///
   /// @param isSealed whether the broker had the log open at the deletion, and closed it cleanly.
   ///   Otherwise a crash or a restored disk may have shortened it unnoticed
+  /// @param highWatermark -1 if it is unknown
   public record Copy(
-      int partition, Uuid directory, boolean isSealed, int leaderEpoch, long endOffset) {}
+      int partition,
+      Uuid directory,
+      boolean isSealed,
+      int leaderEpoch,
+      long endOffset,
+      long highWatermark) {
+    public Copy(int partition, Uuid directory, boolean isSealed, int leaderEpoch, long endOffset) {
+      this(partition, directory, isSealed, leaderEpoch, endOffset, -1);
+    }
+
+    long committedEnd() {
+      return Math.min(endOffset, highWatermark);
+    }
+  }
 
   @Override
   public Decision<Outcome> decide(Situation situation) {
@@ -153,8 +167,11 @@ public record UndeleteTopic(
               .max()
               .orElse(-1);
       complete.values().removeIf(copy -> copy.endOffset() < committed);
-      complete.putAll(longerThan(Collections.max(complete.values(), BY_LENGTH), before, copies));
       Copy longest = Collections.max(complete.values(), BY_LENGTH);
+      Optional<Integer> better = committedBeyond(longest, before, copies);
+      if (better.isPresent() && !image.mirrors().isMirrored(id)) {
+        return List.of(better.get());
+      }
       complete.values().removeIf(copy -> BY_LENGTH.compare(copy, longest) < 0);
     } else {
       complete.clear();
@@ -162,17 +179,18 @@ public record UndeleteTopic(
     return before.replicas().stream().filter(complete::containsKey).toList();
   }
 
-  /// The copies that have all committed records of `best`, and more. If a restored disk has
-  /// shortened `best`, a replica that was out of sync may have committed records that it lacks.
-  private static Map<Integer, Copy> longerThan(
+  /// A broker with committed records that `best` lacks, because a restored disk has shortened that.
+  /// A longer log or a later epoch alone proves nothing: it may be that of a deposed leader.
+  private static Optional<Integer> committedBeyond(
       Copy best, Partition before, Map<Integer, Copy> copies) {
-    Map<Integer, Copy> longer = new TreeMap<>(best.leaderEpoch() < 0 ? Map.of() : copies);
-    longer
-        .values()
-        .removeIf(
-            copy ->
-                copy.leaderEpoch() < before.uncleanEpoch() || BY_LENGTH.compare(copy, best) <= 0);
-    return longer;
+    return copies.entrySet().stream()
+        .filter(
+            each ->
+                before.isOn(each.getKey())
+                    && each.getValue().leaderEpoch() >= before.uncleanEpoch())
+        .filter(each -> best.endOffset() >= 0 && each.getValue().committedEnd() > best.endOffset())
+        .max(Map.Entry.comparingByValue(Comparator.comparingLong(Copy::committedEnd)))
+        .map(Map.Entry::getKey);
   }
 
   /// The brokers that had all committed records, and may still turn up with them.
