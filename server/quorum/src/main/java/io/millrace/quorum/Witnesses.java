@@ -211,7 +211,9 @@ final class Witnesses {
   private List<Integer> divergedAmong(List<Voter> peers) {
     lock.lock();
     try {
-      return peers.stream().map(Voter::nodeId).filter(diverged::contains).sorted().toList();
+      return diverged.stream()
+          .filter(id -> peers.stream().anyMatch(peer -> peer.nodeId() == id))
+          .toList();
     } finally {
       lock.unlock();
     }

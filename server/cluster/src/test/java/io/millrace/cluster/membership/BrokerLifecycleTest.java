@@ -11,7 +11,11 @@ import io.millrace.config.ServerProperties;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;
 import io.millrace.host.Tasks;
+import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.Impairment;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
@@ -19,6 +23,7 @@ import io.millrace.protocol.message.BrokerHeartbeatRequest;
 import io.millrace.protocol.message.BrokerHeartbeatResponse;
 import io.millrace.protocol.message.BrokerRegistrationResponse;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.RecordedStamp;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import io.millrace.storage.directory.LogDirectories;
@@ -59,6 +64,7 @@ final class BrokerLifecycleTest {
   private final Simulation simulation = new Simulation(1);
   private final SimulatedHost host = simulation.host("broker");
   private ClusterImage image = ClusterImage.EMPTY;
+  private final ClusterMetadata metadata = new ClusterMetadata(() -> image, host.clock());
 
   @AfterEach
   void close() {
@@ -73,6 +79,7 @@ final class BrokerLifecycleTest {
     private long heartbeatEpoch = -1;
     private long committedOffset = -1;
     private int heartbeatCount;
+    private List<RecordedStamp> stamps = List.of();
 
     Controller(ErrorCode error) {
       this.error = error;
@@ -87,6 +94,7 @@ final class BrokerLifecycleTest {
       }
       heartbeatEpoch = ((BrokerHeartbeatRequest) request).brokerEpoch();
       heartbeatCount++;
+      stamps = ((BrokerHeartbeatRequest) request).recordedStamps();
       return BrokerHeartbeatResponse.builder()
           .isFenced(true)
           .committedOffset(committedOffset)
@@ -111,7 +119,6 @@ final class BrokerLifecycleTest {
                   DIRECTORY,
                   List.of(DIRECTORY),
                   LogDirectoryOptions.of(config.node().id(), Optional.empty()))) {
-            ClusterMetadata metadata = new ClusterMetadata(() -> image, host.clock());
             BrokerLifecycle broker =
                 new BrokerLifecycle(
                     host,
@@ -164,6 +171,29 @@ final class BrokerLifecycleTest {
           image = ClusterImage.of(50, 1, List.of());
           assertThat(sendsHeartbeats(controller)).isTrue();
         });
+  }
+
+  @Test
+  void aBrokerReportsItsRecordedStampsAndRefusesAnImageWithoutThem() {
+    register(
+        ErrorCode.NOT_CONTROLLER,
+        (controller, broker) -> {
+          image = stamped(15);
+          metadata.onImage(ImageDelta.between(ClusterImage.EMPTY, image));
+          assertThat(sendsHeartbeats(controller)).isTrue();
+          assertThat(controller.stamps).map(RecordedStamp::stamp).containsExactly(15L);
+          broker.checkNotOlder(ImageDelta.between(image, stamped(20)));
+          assertThatThrownBy(() -> broker.checkNotOlder(ImageDelta.between(image, stamped(10))))
+              .hasMessageContaining("accept.older.metadata");
+        });
+  }
+
+  private ClusterImage stamped(long stamp) {
+    var storage =
+        new BrokerStorage(
+            100, List.of(new DirectoryStatus(new Uuid(7, 7), stamp, Impairment.NONE)));
+    return ClusterImage.of(
+        50, 1, List.of(storage.toRecord().brokerId(config.node().id()).brokerEpoch(EPOCH).build()));
   }
 
   private boolean sendsHeartbeats(Controller controller) throws InterruptedException {
