@@ -7,6 +7,7 @@ import io.millrace.cluster.Part;
 import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.listeners.route.Route;
 import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.ImageListener;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.List;
 /// The deleted topics that can be undeleted.
 final class TrashPart implements Part {
   private final TrashUpkeep upkeep;
+  private final ImageListener registration;
   private final DeletedTopicMarkers markers;
   private final List<Route<?>> routes = new ArrayList<>();
 
@@ -33,6 +35,7 @@ final class TrashPart implements Part {
             node.directories(),
             channel,
             () -> broker.partitions().led().forEach(transactions::finish));
+    registration = broker.onceCurrent(_ -> upkeep.allowExpiry());
     routes.add(TrashRoutes.ofDirectories(node.id(), link, node.directories()));
     routes.addAll(
         TrashRoutes.atBroker(link, node.settings(), node.withSelf(routes, broker.peers())));
@@ -52,6 +55,7 @@ final class TrashPart implements Part {
   @Override
   public void onImage(ImageDelta delta) {
     markers.noteDeletions(delta);
+    registration.onImage(delta);
     upkeep.onImage(delta);
   }
 

@@ -40,6 +40,7 @@ public final class TrashUpkeep implements ImageListener, MetricSource, Closeable
   private final Runnable finishTransactions;
   private final Periodic task;
   private final AtomicLong evictions = new AtomicLong();
+  private volatile boolean mayExpire;
 
   /// @param finishTransactions ends what is still open in undeleted topics
   public TrashUpkeep(
@@ -65,6 +66,12 @@ public final class TrashUpkeep implements ImageListener, MetricSource, Closeable
     }
   }
 
+  /// Called once this broker knows that the metadata are no backup. Evictions do not wait for that,
+  /// because its registration may need their space.
+  void allowExpiry() {
+    mayExpire = true;
+  }
+
   private void runRound() throws InterruptedException {
     ClusterImage image = metadata.committed();
     finishTransactions.run();
@@ -72,7 +79,7 @@ public final class TrashUpkeep implements ImageListener, MetricSource, Closeable
       return; // The metadata is from a backup, and a topic may have been undeleted since.
     }
     Duration retention = settings.effective(image).get(BrokerKeys.DELETED_TOPIC_RETENTION_MS);
-    if (!Trash.expired(image, retention, host.clock().wallMs()).isEmpty()) {
+    if (mayExpire && !Trash.expired(image, retention, host.clock().wallMs()).isEmpty()) {
       Outcome outcome = controller.send(AlterTrashRequest.builder().action(TrashChannel.EXPIRE));
       if (!outcome.isDone()) {
         LOG.info("Expired topics cannot be purged yet: {}", outcome.message());
