@@ -55,7 +55,8 @@ class OwnFieldsTest {
         .contains(
             ("00SinceMs 01UncleanEpoch 02SessionTimeoutMs 03Losses 04DirectoryStates 05MaxPartitions 06HeldTopics 07Impairment"
                     + " 08Truncated 09WentBack 10RecordedStamps 11Mode 12Placement 13DiskUse 14Generation 15DueMs 16DeadReason 17FinishedCount"
-                    + " 18RangesInUpdates 19DecidedMs 25DeletedMs 26PurgedTopic 27Deletion 40DeclaredSettings 50LostCount 51SparseEnd")
+                    + " 18RangesInUpdates 19DecidedMs 25DeletedMs 26PurgedTopic 27Deletion 40DeclaredSettings 50LostCount 51SparseEnd"
+                    + " 92KnownHighWatermark 93LastChecksum")
                 .split(" "));
   }
 

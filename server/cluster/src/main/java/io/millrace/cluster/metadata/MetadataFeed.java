@@ -273,7 +273,9 @@ public final class MetadataFeed implements CommitListener, LeadershipListener {
 
   /// Returns the next snapshot part that the sender of the request needs.
   private FollowMetadataResponse part(FollowMetadataRequest request) {
-    SharedSnapshot.Made made = shared.get(this::isFollowed);
+    // An earlier snapshot would take the follower back.
+    SharedSnapshot.Made made =
+        shared.get(offset -> offset + 1 >= request.offset() && isFollowed(offset));
     MetadataLog.Snapshot snapshot = made.snapshot();
     List<MetadataRecord> records = snapshot.records();
     int next = request.snapshotId() == made.id() ? request.snapshotPosition() : 0;
