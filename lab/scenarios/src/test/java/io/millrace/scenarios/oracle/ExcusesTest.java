@@ -199,7 +199,11 @@ final class ExcusesTest {
               new Case(
                   "table",
                   "was in its topic",
-                  (history, hasBug) -> skipRows(history, 2, hasBug ? 2 : 1, 2)));
+                  (history, hasBug) -> skipRows(history, 2, hasBug ? 2 : 1, hasBug ? 2 : 1)),
+              new Case(
+                  "table",
+                  "have no row",
+                  (history, hasBug) -> skipRows(history, 3, 1, hasBug ? 2 : 1)));
       case LOST_COMMIT ->
           List.of(
               new Case(

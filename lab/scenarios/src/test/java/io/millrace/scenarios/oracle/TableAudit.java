@@ -78,6 +78,7 @@ public final class TableAudit {
   public void checkComplete(TopicAudit source, long missedOffsets) {
     checkCommitted(source);
     checkMissing(source, missedOffsets);
+    checkCount(source.contents.ends(), missedOffsets);
     for (Entry entry : source.present) {
       Row row = rows.get(entry);
       Checks.require(
@@ -106,6 +107,25 @@ public final class TableAudit {
                     () -> entry + " is in its table, but beyond the end of its topic");
           }
         });
+  }
+
+  /// A count that is too high would excuse any gap. A lost record may get its row after it was
+  /// counted.
+  private void checkCount(List<Long> ends, long missedOffsets) {
+    long withRows =
+        rows.values().stream()
+            .filter(
+                row -> row.partition < ends.size() && row.offset < ends.get((int) row.partition))
+            .filter(row -> !topic.hasReportedLoss((int) row.partition, row.offset, row.offset))
+            .map(row -> List.of(row.partition, row.offset))
+            .distinct()
+            .count();
+    long withoutRows = ends.stream().mapToLong(Long::longValue).sum() - withRows;
+    Checks.require(
+        missedOffsets <= withoutRows,
+        () ->
+            "table %s counts %d missed offsets, but only %d have no row"
+                .formatted(topic, missedOffsets, withoutRows));
   }
 
   private void checkMissing(TopicAudit source, long missedOffsets) {
