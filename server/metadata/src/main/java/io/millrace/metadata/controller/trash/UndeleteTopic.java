@@ -30,7 +30,8 @@ import java.util.TreeMap;
 /// The metadata of a deleted topic do not follow what happens to disks and brokers. So the brokers
 /// are asked for their copies first. Only a replica that had all committed records, and whose copy
 /// is intact, returns in sync; the others replicate from it. If a partition has no such replica,
-/// the topic stays deleted.
+/// the topic stays deleted. If another replica has committed records that it lacks after all, that
+/// one takes its place.
 ///
 /// @param returnEpoch identifies the deletion that the reports are about
 /// @param reports the intact copies of each broker that has responded
