@@ -175,7 +175,7 @@ final class FormerVoterTest {
       }
       quorum.kill(2);
       assertThat(quorum.failures.removeFirst()).hasMessageContaining("differs from the leader's");
-      quorum.commit("the only voter goes on");
+      quorum.commit("afterwards");
     }
   }
 
