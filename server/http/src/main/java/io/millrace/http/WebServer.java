@@ -126,11 +126,16 @@ public final class WebServer implements Closeable {
         return;
       }
       Pages served = hasRoom ? pages : this::refuse;
-      connections.put(
-          socket,
-          host.tasks()
-              .start("web client " + socket.remote(), () -> serve(socket, entrance, served)));
-      watcher.noteConnections(connections.size());
+      // The first request may already read the count.
+      watcher.noteConnections(connections.size() + 1);
+      try {
+        connections.put(
+            socket,
+            host.tasks()
+                .start("web client " + socket.remote(), () -> serve(socket, entrance, served)));
+      } finally {
+        watcher.noteConnections(connections.size());
+      }
       if (!isInspecting) {
         isInspecting = true;
         ownTasks.add(host.tasks().start("web inspector", this::inspect));
