@@ -78,7 +78,11 @@ final class PeerSocket extends Socket {
   }
 
   boolean isStalled() {
-    return isWaiting && !isClosed && stalledNanos + clock.nanos() - callNanos > STALL.toNanos();
+    return isStalledFor(STALL);
+  }
+
+  boolean isStalledFor(Duration time) {
+    return isWaiting && !isClosed && stalledNanos + clock.nanos() - callNanos > time.toNanos();
   }
 
   private void noteRead(int count) {

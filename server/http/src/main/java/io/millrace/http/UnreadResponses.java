@@ -2,6 +2,7 @@ package io.millrace.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,10 @@ import java.util.concurrent.locks.ReentrantLock;
 final class UnreadResponses {
 
   private static final int SMALL_BYTES = 64 << 10;
+
+  /// A blocked write continues only when much of the socket's buffer is free, which may be
+  /// megabytes. So a client that reads steadily can show no progress for seconds.
+  private static final Duration STALL = Duration.ofSeconds(10);
 
   private final Clock clock;
   private final long maxBytes;
@@ -72,7 +77,7 @@ final class UnreadResponses {
   private List<PeerSocket> stalled() {
     lock.lock();
     try {
-      return sizes.keySet().stream().filter(PeerSocket::isStalled).toList();
+      return sizes.keySet().stream().filter(each -> each.isStalledFor(STALL)).toList();
     } finally {
       lock.unlock();
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -146,6 +147,7 @@ final class WebServerTest {
   void anUnreadResponseLosesItsMemoryToOthers() throws Exception {
     start(new HttpLimits(10, 2000, LARGE_BYTES / 4, 1000));
     String large = last("/large").replace("POST", "GET");
+    long beginNanos = System.nanoTime();
     Socket stalled = send(large);
     assertThat(stalled.getInputStream().read()).isEqualTo('H');
 
@@ -154,6 +156,9 @@ final class WebServerTest {
     }
 
     assertThat(stalled.getInputStream().readAllBytes().length).isLessThan(LARGE_BYTES);
+    assertThat(Duration.ofNanos(System.nanoTime() - beginNanos))
+        .as("a short pause is no stall")
+        .isGreaterThan(Duration.ofSeconds(10));
   }
 
   @Test

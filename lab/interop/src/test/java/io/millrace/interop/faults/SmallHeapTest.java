@@ -45,6 +45,7 @@ final class SmallHeapTest {
   private static final Web WEB = new Web(PORT);
   private static final String[] CHANGE = {"X-Millrace-Console", "1"};
   private static final String BUSY = "reads as many large records over HTTP as its heap allows";
+  private static final String UNREAD = "Other clients have yet to read";
   private static final int AT_ONCE = 6;
 
   @TempDir static Path folder;
@@ -124,7 +125,11 @@ final class SmallHeapTest {
     Callable<String> patient =
         () -> {
           String result = call.call();
-          for (int retry = 0; retry < AT_ONCE && result.contains(BUSY); retry++) {
+          for (int retry = 0;
+              retry < AT_ONCE && (result.contains(BUSY) || result.contains(UNREAD));
+              retry++) {
+            Thread.sleep(1000); // as Retry-After says
+
             result = call.call();
           }
           return result;
