@@ -60,7 +60,7 @@ public final class LogState implements LogView {
   private final LogLeadership leadership;
   private final Runnable onNewStart;
   private final RecentReads readers = new RecentReads();
-  private final long checkpointedHighWatermark;
+  private volatile long checkpointedHighWatermark;
 
   private volatile LogConfig config;
   private volatile LogSegments segments;
@@ -419,6 +419,11 @@ public final class LogState implements LogView {
 
   /// Updates the rest of the state after the log was durably truncated at `end`.
   private void restore(long start, long end) {
+    if (end < startOffset) {
+      // It was raised to the start, and beyond the end it would count as lost offsets.
+      long before = checkpointedHighWatermark;
+      checkpointedHighWatermark = Math.min(before, end);
+    }
     endOffset = end;
     flush.noteTruncated(segments.active());
     snapshots.noteTruncated(end);

@@ -128,6 +128,7 @@ final class OracleTest {
       assertThat(log.logEndOffset()).isEqualTo(end());
       assertThat(log.logStartOffset()).isEqualTo(start);
       assertThat(log.flushedOffset()).isLessThanOrEqualTo(end());
+      assertThat(log.view().knownHighWatermark()).isLessThanOrEqualTo(end());
     }
 
     private void read() throws IOException {
