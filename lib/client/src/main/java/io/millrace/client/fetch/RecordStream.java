@@ -50,7 +50,15 @@ public final class RecordStream implements AutoCloseable {
   private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
   private @Nullable ClientException failure;
   private @Nullable Chunk current;
+
+  /// Held while the reader is used. It may have native memory, which [#close] frees.
+  private final ReentrantLock decoding = new ReentrantLock();
+
+  @GuardedBy("decoding")
   private @Nullable ChunkReader reader;
+
+  @GuardedBy("decoding")
+  private boolean isReaderClosed;
 
   /// @param positions the offset to start at in each partition
   /// @param ends the offset to stop before
@@ -191,17 +199,12 @@ public final class RecordStream implements AutoCloseable {
   /// Waits for the next record. Returns null at the end of the stream or at the deadline.
   public @Nullable StoredRecord<byte[], byte[]> next(Deadline deadline) {
     while (true) {
-      ChunkReader records = reader;
-      if (records == null) {
-        Chunk next = awaitChunk(deadline);
-        if (next == null) {
-          return null;
-        }
-        current = next;
-        reader = next.records();
-        continue;
+      Chunk chunk = current != null ? current : awaitChunk(deadline);
+      if (chunk == null) {
+        return null;
       }
-      StoredRecord<byte[], byte[]> record = records.next();
+      current = chunk;
+      StoredRecord<byte[], byte[]> record = decodeNext(chunk);
       if (record == null) {
         finishChunk();
       } else if (record.offset() < end(new TopicPartition(record.topic(), record.partition()))) {
@@ -210,9 +213,40 @@ public final class RecordStream implements AutoCloseable {
     }
   }
 
+  /// Returns null at the end of the chunk, and once the stream is closed.
+  private @Nullable StoredRecord<byte[], byte[]> decodeNext(Chunk chunk) {
+    decoding.lock();
+    try {
+      if (isReaderClosed) {
+        return null;
+      }
+      if (reader == null) {
+        reader = chunk.records();
+      }
+      StoredRecord<byte[], byte[]> record = reader.next();
+      if (record == null) {
+        reader = null;
+      }
+      return record;
+    } finally {
+      decoding.unlock();
+    }
+  }
+
+  private void closeReader() {
+    decoding.lock();
+    try {
+      isReaderClosed = true;
+      if (reader != null) {
+        reader.close();
+      }
+    } finally {
+      decoding.unlock();
+    }
+  }
+
   private void finishChunk() {
     Chunk done = current;
-    reader = null;
     current = null;
     if (done == null) {
       return;
@@ -294,6 +328,7 @@ public final class RecordStream implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+    closeReader();
     fetcher.close();
   }
 }
