@@ -40,6 +40,9 @@ public record Budgets(
 
   public static final int TLS_CONNECTION_BYTES = 64 << 10;
 
+  /// The heap of an HTTP connection with TLS, while its client does not read a streamed response.
+  private static final int HTTP_CONNECTION_BYTES = 120 << 10;
+
   /// The heap for groups, transactions and schemas.
   ///
   /// @param groupBytes `group.state.max.bytes`: groups, their members and offsets
@@ -118,8 +121,12 @@ public record Budgets(
   /// The limits of the HTTP server. Bodies are parsed in memory, which takes several times their
   /// size.
   public HttpLimits http(Config config) {
+    int connections = config.get(BrokerKeys.HTTP_MAX_CONNECTIONS);
+    if (!config.isGiven(BrokerKeys.HTTP_MAX_CONNECTIONS)) {
+      connections = Math.clamp(2 * connectionBytes / HTTP_CONNECTION_BYTES, 64, connections);
+    }
     return new HttpLimits(
-        Math.min(config.get(BrokerKeys.HTTP_MAX_CONNECTIONS), Math.max(64, descriptors.shared / 8)),
+        Math.min(connections, Math.max(64, descriptors.shared / 8)),
         config.isGiven(BrokerKeys.HTTP_MAX_REQUEST_BYTES)
             ? config.get(BrokerKeys.HTTP_MAX_REQUEST_BYTES)
             : (int) Math.min(config.get(BrokerKeys.HTTP_MAX_REQUEST_BYTES), connectionBytes / 2),

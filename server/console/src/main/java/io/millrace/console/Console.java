@@ -43,9 +43,15 @@ public final class Console implements Pages {
           "consumers");
 
   private static final int MAX_WIDE = 12;
-  private static final int WIDE_WAIT_SECONDS = 10;
+
+  /// Any other page may list all partitions of a topic or group.
+  private static final int MAX_NARROW =
+      Math.clamp(Runtime.getRuntime().maxMemory() / (8 << 20), 8, 1000);
+
+  private static final int WAIT_SECONDS = 10;
 
   private final Semaphore wideReads = new Semaphore(MAX_WIDE, true);
+  private final Semaphore narrowReads = new Semaphore(MAX_NARROW, true);
   private final Authenticator users;
   private final UserClients clients;
   private final Sessions sessions = new Sessions(System::nanoTime);
@@ -134,16 +140,21 @@ public final class Console implements Pages {
 
   private void read(String name, UserClients.Lease lease, Parameters given, Lines lines)
       throws IOException, InterruptedException {
+    if (LONG_LIVED.contains(name)) {
+      Data.read(name, lease, given, lines); // These count as readers of records.
+      return;
+    }
     boolean isWide = WIDE.contains(name);
-    if (isWide && !wideReads.tryAcquire(WIDE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+    Semaphore permits = isWide ? wideReads : narrowReads;
+    if (!permits.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
       throw new IOException(
-          "This node is busy with %d other pages of the whole cluster. Try again."
-              .formatted(MAX_WIDE));
+          "This node is busy with %d other pages%s. Try again."
+              .formatted(isWide ? MAX_WIDE : MAX_NARROW, isWide ? " of the whole cluster" : ""));
     }
     try {
       Data.read(name, lease, given, lines);
     } finally {
-      wideReads.release(isWide ? 1 : 0);
+      permits.release();
     }
   }
 

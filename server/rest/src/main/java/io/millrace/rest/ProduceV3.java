@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// number of JSON objects, one for each record, and so is the response. A chunked request may go on
 /// for as long as it likes: before it is read further, all its records so far are answered.
 final class ProduceV3 {
+  /// The defaults of a schema can make records far larger than their part of the body.
+  private static final int MAX_ADDED_BYTES = 256 << 10;
+
   private final UserClients.Lease lease;
   private final String clusterId;
   private final TopicView topic;
@@ -44,6 +47,12 @@ final class ProduceV3 {
 
   /// The schemas that the records since the last responses have named.
   private final Map<String, Registry.Entry> schemas = new HashMap<>();
+
+  /// By how much the records in flight exceed their JSON.
+  private long addedBytes;
+
+  /// Whether the body is still charged for a record that was read whole.
+  private boolean hasWholeRecord;
 
   private ProduceV3(UserClients.Lease lease, String clusterId, TopicView topic, OutputStream out) {
     this.lease = lease;
@@ -84,6 +93,11 @@ final class ProduceV3 {
           public int read(byte[] bytes, int from, int length) throws IOException {
             if (body.available() == 0 || responses.size() >= Sending.MAX_RECORDS / 2) {
               answer();
+              if (hasWholeRecord) {
+                // Records take memory until they are acknowledged.
+                body.mark(0);
+                hasWholeRecord = false;
+              }
             }
             return body.read(bytes, from, length);
           }
@@ -94,8 +108,11 @@ final class ProduceV3 {
             new InputStreamReader(answering, StandardCharsets.UTF_8.newDecoder()))) {
       while (json.nextToken() != null) {
         byte[] record = JsonInput.raw(json);
-        body.mark(0);
+        hasWholeRecord = true;
         send(record == null ? new byte[0] : record);
+        if (addedBytes > MAX_ADDED_BYTES) {
+          answer();
+        }
       }
     } catch (JsonProcessingException e) {
       fail(JsonInput.malformed(e));
@@ -120,6 +137,7 @@ final class ProduceV3 {
               record.partition,
               record.time);
       responses.add(response);
+      addedBytes += Math.max(0, Sending.size(encoded) - text.length);
       sending.send(encoded);
     } catch (HttpError | SchemaException | ClientException e) {
       fail(e);
@@ -217,6 +235,7 @@ final class ProduceV3 {
     }
     responses.clear();
     schemas.clear();
+    addedBytes = 0;
     out.flush();
   }
 }

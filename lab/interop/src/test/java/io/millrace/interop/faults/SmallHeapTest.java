@@ -134,14 +134,9 @@ final class SmallHeapTest {
           }
           return result;
         };
-    List<String> results = new ArrayList<>();
-    try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
-      for (Future<String> each : threads.invokeAll(Collections.nCopies(AT_ONCE, patient))) {
-        String result = each.get();
-        results.add(result.substring(0, Math.min(500, result.length())));
-      }
-    }
-    return results;
+    return crowd(AT_ONCE, patient).stream()
+        .map(result -> result.substring(0, Math.min(500, result.length())))
+        .toList();
   }
 
   @Test
@@ -215,6 +210,46 @@ final class SmallHeapTest {
   }
 
   @Test
+  void readsThatEndWithinACompressedBatchLeakNoNativeMemory() throws Exception {
+    assertThat(send(new ProducerRecord<>("partly", list("{}", 30_000)))).isEqualTo("stored");
+    long beforeKib = 0;
+    for (int i = 0; i < 1_000; i++) {
+      beforeKib = i == 200 ? residentKib() : beforeKib;
+      assertThat(WEB.get("/topics/partly/records?limit=1")).startsWith("200");
+    }
+    // Each leaked context would have more than the 90 KB of the record.
+    assertThat(residentKib() - beforeKib).isLessThan(800 * 45);
+  }
+
+  private static long residentKib() throws IOException {
+    Process ps = new ProcessBuilder("ps", "-o", "rss=", "-p", String.valueOf(node.pid())).start();
+    return Long.parseLong(ps.inputReader(UTF_8).readLine().strip());
+  }
+
+  private static List<String> crowd(int count, Callable<String> call) throws Exception {
+    List<String> results = new ArrayList<>();
+    try (ExecutorService threads = Executors.newFixedThreadPool(count)) {
+      for (Future<String> each : threads.invokeAll(Collections.nCopies(count, call))) {
+        results.add(each.get());
+      }
+    }
+    return results;
+  }
+
+  @Test
+  void allAdmittedReadersPageThroughRecordsThatAreJustSmall() throws Exception {
+    WEB.post("/api/create-topic?topic=pages&partitions=4", "", CHANGE);
+    for (int i = 0; i < 100; i++) {
+      String record = "{'partition':%d,'value':'%s'}".formatted(i % 4, "x".repeat(120_000));
+      assertThat(WEB.post("/topics/pages/records", record)).startsWith("200");
+    }
+    assertThat(
+            crowd(
+                16, () -> WEB.post("/api/page?topic=pages", "", CHANGE).lines().toList().getLast()))
+        .containsOnly("{'done':true}");
+  }
+
+  @Test
   void writing() throws Exception {
     register(
         "filled",
@@ -248,6 +283,9 @@ final class SmallHeapTest {
             WEB.post(
                 "/topics/t0/records", "{'value':'a','partition':999}{'value':'b','partition':999}"))
         .startsWith("200");
+    assertThat(crowd(100, () -> WEB.get("/api/partitions?topic=t0").lines().toList().getLast()))
+        .anyMatch(last -> last.contains("999"))
+        .allMatch(last -> last.contains("999") || last.contains("is busy"));
     long before = requests();
 
     assertThat(WEB.get("/api/topics")).contains("'t199'");

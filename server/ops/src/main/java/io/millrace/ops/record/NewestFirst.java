@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class NewestFirst {
   private static final int MAX_WINDOW = 100_000;
 
-  /// Beyond this, matches are remembered by offset only, and read again when their turn comes.
-  private static final long MAX_HELD_BYTES = 8 << 20;
+  /// Beyond this, matches are remembered by offset only, and read again when their turn comes. A
+  /// node has 4 MiB for each reader over HTTP, which includes the fetched batches.
+  private static final long MAX_HELD_BYTES = 1 << 20;
 
   /// What the caller wants to see and to know.
   public interface Search {
@@ -36,7 +37,7 @@ public final class NewestFirst {
     void progress(long seen) throws IOException;
   }
 
-  private record Match(long offset, long timeMs, @Nullable StoredRecord<byte[], byte[]> record) {}
+  private record Match(long offset, long timeMs) {}
 
   private static final class Part {
     final TopicPartition name;
@@ -44,6 +45,9 @@ public final class NewestFirst {
 
     /// The matches at and above `low` that are yet to be returned, oldest first.
     final ArrayDeque<Match> matches = new ArrayDeque<>();
+
+    /// The records of the last matches, which are returned first.
+    final ArrayDeque<StoredRecord<byte[], byte[]>> held = new ArrayDeque<>();
 
     long low;
     long window;
@@ -115,9 +119,9 @@ public final class NewestFirst {
   /// Returns null if the record was deleted since it matched.
   private @Nullable StoredRecord<byte[], byte[]> take(Part part) {
     Match match = part.matches.removeLast();
-    if (match.record != null) {
-      heldBytes -= size(match.record);
-      return match.record;
+    if (!part.held.isEmpty()) {
+      heldBytes -= size(part.held.getLast());
+      return part.held.removeLast();
     }
     try (RecordStream one =
         client.stream(Map.of(part.name, match.offset), Map.of(part.name, match.offset + 1))) {
@@ -160,13 +164,15 @@ public final class NewestFirst {
     if (!search.matches(record)) {
       return;
     }
-    boolean isHeld = heldBytes + size(record) <= MAX_HELD_BYTES;
-    heldBytes += isHeld ? size(record) : 0;
-    part.matches.add(new Match(record.offset(), record.timeMs(), isHeld ? record : null));
+    part.matches.add(new Match(record.offset(), record.timeMs()));
+    part.held.add(record);
+    heldBytes += size(record);
+    while (heldBytes > MAX_HELD_BYTES || part.held.size() > pageSize) {
+      heldBytes -= size(part.held.removeFirst());
+    }
     if (part.matches.size() > pageSize) {
       // The oldest match will be found again, if the caller gets that far.
       Match dropped = part.matches.removeFirst();
-      heldBytes -= dropped.record == null ? 0 : size(dropped.record);
       part.low = dropped.offset + 1;
       part.lowTimeMs = dropped.timeMs;
     }
