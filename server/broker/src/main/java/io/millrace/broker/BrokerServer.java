@@ -197,6 +197,7 @@ public final class BrokerServer {
     closings.push(webServer::close);
     web.listen(webServer);
     ConnectionPool network = connect(config.network().nodes().controllers());
+    ConnectionPool forwarding = connect(config.network().nodes().controllers());
     LogDirectories directories = DataDirectories.open(host, config, network, resources);
     closings.push(directories::close);
     Listeners listeners = new Listeners(net, config);
@@ -207,7 +208,8 @@ public final class BrokerServer {
     MetadataLogFactory.Opened log = logs.open(host.with(home.disk()), config, home, network);
     log.messages().setReadiness(() -> false);
     ControllerPart controller =
-        new ControllerPart(node, log, network, listeners.stores(), this::controllerRoutes);
+        new ControllerPart(
+            node, log, network, forwarding, listeners.stores(), this::controllerRoutes);
     metadata = controller.metadata();
     AutoJoin join = new AutoJoin(host, config, network);
     closings.push(join::close);

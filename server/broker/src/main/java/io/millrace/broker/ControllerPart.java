@@ -60,11 +60,13 @@ final class ControllerPart implements Part {
   private final OwnRequests own;
 
   /// @param opened the metadata log, which [#close] closes
+  /// @param forwarding for the requests to the controller that clients cause
   /// @param stores the key stores of the listeners
   ControllerPart(
       Node node,
       MetadataLogFactory.Opened opened,
       ConnectionPool network,
+      ConnectionPool forwarding,
       StoreChanges stores,
       Function<LocalController, List<Route<?>>> featureRoutes) {
     Host host = node.host();
@@ -104,7 +106,7 @@ final class ControllerPart implements Part {
         new QuorumChannel(
             clock,
             node.clusterId(),
-            new PeerCalls(host, network),
+            new PeerCalls(host, forwarding, network, QuorumChannel.URGENT),
             runtime,
             this::answerOwn,
             isViewStale);

@@ -13,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -33,12 +34,15 @@ public final class PeerCalls {
   private static final Duration OPENING_TIMEOUT = Duration.ofSeconds(10);
 
   private final Host host;
-  private final ConnectionPool pool;
+  private final List<ConnectionPool> pools;
+  private final Set<ApiKey> urgent;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Set<Net.Endpoint> opening = ConcurrentHashMap.newKeySet();
+  private final Set<Opening> openings = ConcurrentHashMap.newKeySet();
 
   @GuardedBy("lock")
   private final Map<Target, Calls> targets = new HashMap<>();
+
+  private record Opening(ConnectionPool pool, Net.Endpoint to) {}
 
   private record Target(Net.Endpoint node, ApiKey api) {}
 
@@ -49,12 +53,24 @@ public final class PeerCalls {
   }
 
   public PeerCalls(Host host, ConnectionPool pool) {
+    this(host, List.of(pool), Set.of());
+  }
+
+  /// The `urgent` APIs have a pool of their own. Otherwise a crowd could take their idle
+  /// connections, and a node that is full would refuse new ones.
+  public PeerCalls(Host host, ConnectionPool pool, ConnectionPool urgentPool, Set<ApiKey> urgent) {
+    this(host, List.of(pool, urgentPool), urgent);
+  }
+
+  private PeerCalls(Host host, List<ConnectionPool> pools, Set<ApiKey> urgent) {
     this.host = host;
-    this.pool = pool;
+    this.pools = pools;
+    this.urgent = urgent;
   }
 
   ApiMessage call(Net.Endpoint to, ApiKey api, short version, ApiMessage request, Deadline deadline)
       throws IOException, InterruptedException {
+    ConnectionPool pool = urgent.contains(api) ? pools.getLast() : pools.getFirst();
     Target target = new Target(to, api);
     Calls calls = enter(target, deadline);
     long beganNanos = host.clock().nanos();
@@ -64,8 +80,8 @@ public final class PeerCalls {
       if (host.clock().isPast(deadline)) {
         // If a firewall has lost its state, the idle connections are dead too. Each would cost
         // another timeout.
-        pool.closeIdle(to, beganNanos);
-        openForNextAttempt(to);
+        pools.forEach(each -> each.closeIdle(to, beganNanos));
+        openForNextAttempt(new Opening(pool, to));
       }
       throw e;
     } finally {
@@ -75,12 +91,12 @@ public final class PeerCalls {
 
   /// See [ConnectionPool#expect].
   void expect(Net.Endpoint address, ExpectedNode node) {
-    pool.expect(address, node);
+    pools.forEach(each -> each.expect(address, node));
   }
 
   /// Fails the calls that wait for a response of this node.
   void giveUp(Net.Endpoint node) {
-    pool.giveUp(node);
+    pools.forEach(each -> each.giveUp(node));
   }
 
   private Calls enter(Target target, Deadline deadline) throws IOException, InterruptedException {
@@ -129,19 +145,19 @@ public final class PeerCalls {
 
   /// A timeout closes the connection. On a long link, TLS and SASL may take more time than a short
   /// attempt has, so that no attempt would ever get a new one.
-  private void openForNextAttempt(Net.Endpoint to) {
-    if (opening.add(to)) {
-      host.tasks().start("connection to " + to, () -> open(to));
+  private void openForNextAttempt(Opening opening) {
+    if (openings.add(opening)) {
+      host.tasks().start("connection to " + opening.to, () -> open(opening));
     }
   }
 
-  private void open(Net.Endpoint to) {
+  private void open(Opening opening) {
     try {
-      pool.ensureIdle(to, host.clock().deadlineIn(OPENING_TIMEOUT));
+      opening.pool.ensureIdle(opening.to, host.clock().deadlineIn(OPENING_TIMEOUT));
     } catch (IOException e) {
-      LOG.debug("Cannot connect to {}: {}", to, e.getMessage());
+      LOG.debug("Cannot connect to {}: {}", opening.to, e.getMessage());
     } finally {
-      opening.remove(to);
+      openings.remove(opening);
     }
   }
 }

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,9 +31,15 @@ final class PeerCallsTest {
   private final Simulation simulation = new Simulation(1);
   private final SimulatedHost peer = simulation.host("peer");
   private final SimulatedHost host = simulation.host("broker");
-  private final PeerCalls calls = new PeerCalls(host, new ConnectionPool(host, "test", 1 << 20));
+  private final PeerCalls calls =
+      new PeerCalls(
+          host,
+          new ConnectionPool(host, "test", 1 << 20),
+          new ConnectionPool(host, "urgent", 1 << 20),
+          Set.of(ApiKey.API_VERSIONS));
   private int connections;
   private int silentConnections;
+  private int maxConnections = Integer.MAX_VALUE;
 
   @AfterEach
   void close() {
@@ -62,7 +69,7 @@ final class PeerCallsTest {
       throws InterruptedException {
     peer.clock().sleep(handshake);
     try (socket) {
-      while (true) {
+      while (number <= maxConnections) {
         ByteBuffer request = read(socket, read(socket, Integer.BYTES).getInt(0));
         if (number <= silentConnections) {
           continue;
@@ -128,6 +135,21 @@ final class PeerCallsTest {
     assertThat(connections).isEqualTo(PeerCalls.MAX_IN_FLIGHT + 1);
   }
 
+  private void requireHeartbeat() {
+    simulation.run(
+        host, "heartbeat", () -> assertThat(tryCall(ApiKey.API_VERSIONS, SECOND)).isTrue());
+  }
+
+  @Test
+  void aCrowdLeavesHeartbeatsTheirConnectionToAFullNode() {
+    maxConnections = 3;
+    startPeer(Duration.ZERO);
+    requireHeartbeat();
+    var _ = startCrowd(10, Duration.ofMinutes(1));
+    simulation.runFor(Duration.ofMillis(100));
+    requireHeartbeat();
+  }
+
   @Test
   void callsThatTimeOutWhileTheyWaitLeaveNoPlaceTaken() {
     startPeer(Duration.ZERO);
@@ -160,6 +182,7 @@ final class PeerCallsTest {
     startPeer(Duration.ZERO);
     var _ = startCrowd(10, Duration.ofMinutes(1));
     simulation.runFor(Duration.ofSeconds(5));
+    requireHeartbeat();
     silentConnections = connections;
 
     simulation.run(
@@ -167,6 +190,7 @@ final class PeerCallsTest {
         "heartbeats",
         () -> {
           assertThat(tryCall(ApiKey.API_VERSIONS, Duration.ofMillis(500))).isFalse();
+          assertThat(tryCall(ApiKey.LIST_GROUPS, Duration.ofSeconds(2))).isTrue();
           assertThat(tryCall(ApiKey.API_VERSIONS, Duration.ofMillis(500))).isTrue();
         });
   }
