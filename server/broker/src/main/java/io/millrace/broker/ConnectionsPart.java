@@ -33,6 +33,7 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.security.tls.Tls;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -144,6 +145,11 @@ final class ConnectionsPart implements Part, Tunnels.LocalServer {
         connection,
         user,
         Objects.requireNonNull(clientApis));
+  }
+
+  @Override
+  public Closeable reserveOutgoing() throws IOException {
+    return server.reserveOutgoing(node.config().network().interBroker());
   }
 
   @Override

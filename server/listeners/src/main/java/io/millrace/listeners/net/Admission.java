@@ -153,6 +153,12 @@ final class Admission {
     return Optional.empty();
   }
 
+  /// Counts connections that this node has opened to the same listener of others, or closed.
+  void addOutgoing(String listener, int change) {
+    total += change;
+    totalBytes += (long) change * capacity.bytesOf(listener);
+  }
+
   /// Whether the places beyond the capacity are taken, too.
   boolean isReserveTaken(String listener, String address) {
     return shortage(listener, allowance(listener, address)).isPresent();

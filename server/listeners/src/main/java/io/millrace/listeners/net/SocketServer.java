@@ -10,6 +10,7 @@ import io.millrace.listeners.login.ListenerAuthenticator;
 import io.millrace.listeners.login.Principal;
 import io.millrace.listeners.request.ApiRegistry;
 import io.millrace.listeners.request.Notices;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
@@ -83,6 +84,9 @@ public final class SocketServer {
   @GuardedBy("lock")
   private final Admission admission;
 
+  @GuardedBy("lock")
+  private int outgoing;
+
   private record Served(String listener, Tasks.Task task) {}
 
   /// Decides how long a new connection to a listener must wait.
@@ -137,7 +141,7 @@ public final class SocketServer {
   @GuardedBy("lock")
   private void noteCount() {
     shared.sendBuffers().shareAmong(connections.size());
-    onCount.accept(connections.size());
+    onCount.accept(connections.size() + outgoing);
   }
 
   /// Closes the connections of a listener.
@@ -296,6 +300,33 @@ public final class SocketServer {
         connection,
         new ListenerContext(
             listener, () -> AuthenticationSession.of(user), apis, Peers.IN_PROCESS));
+  }
+
+  /// Takes the descriptor and the heap for a connection that a client causes this node to open.
+  /// Closing the result, once, gives them back.
+  public Closeable reserveOutgoing(String listener) throws ConnectException {
+    lock.lock();
+    try {
+      Optional<String> shortage = admission.shortage(listener);
+      if (shortage.isPresent()) {
+        throw new ConnectException("the broker opens no more connections: " + shortage.get());
+      }
+      addOutgoing(listener, 1);
+      return () -> addOutgoing(listener, -1);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void addOutgoing(String listener, int change) {
+    lock.lock();
+    try {
+      admission.addOutgoing(listener, change);
+      outgoing += change;
+      noteCount();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Why a listener has no room for another client; empty if it has.

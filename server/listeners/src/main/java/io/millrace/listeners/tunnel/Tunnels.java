@@ -16,11 +16,13 @@ import io.millrace.protocol.message.AssumeUserRequest;
 import io.millrace.protocol.message.AssumeUserResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.security.sasl.Credentials;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /// Connects a client that runs in this node to all brokers, as a given user. Each broker then
@@ -33,6 +35,10 @@ public final class Tunnels {
   /// Serves a connection whose user is known.
   public interface LocalServer {
     void adopt(Net.Connection connection, Principal user) throws IOException;
+
+    /// Counts a connection to another broker until the result is closed. Throws if there is no
+    /// room.
+    Closeable reserveOutgoing() throws IOException;
 
     /// Why no further connection can be served now; empty if one can.
     Optional<String> shortage();
@@ -72,7 +78,7 @@ public final class Tunnels {
         connector(
             (broker, deadline) -> {
               if (!broker.equals(self) && !isOnlyBroker.getAsBoolean()) {
-                return connectAs(user, address, broker, deadline);
+                return connectCounted(user, address, broker, deadline);
               }
               Pipe.Ends ends = Pipe.between(new Net.Endpoint(address, 0), broker);
               local.adopt(ends.server(), user);
@@ -99,16 +105,48 @@ public final class Tunnels {
     };
   }
 
-  private Net.Connection connectAs(
+  private Net.Connection connectCounted(
       Principal user, String address, Net.Endpoint broker, Deadline deadline) throws IOException {
-    Lent socket = new Lent(peers.net.connect(broker, deadline));
-    try (socket;
-        ConnectionPool pool =
-            new ConnectionPool(
-                host.with(connector((_, _) -> socket)),
-                "http",
-                MAX_RESPONSE_BYTES,
-                peers.credentials)) {
+    Closeable reservation = local.reserveOutgoing();
+    Closeable unfinished = reservation;
+    try {
+      Net.Connection socket = peers.net.connect(broker, deadline);
+      Net.Connection counted =
+          new Wrapped(
+              socket,
+              () -> {
+                try (reservation) {
+                  socket.close();
+                }
+              });
+      unfinished = counted;
+      assumeUser(counted, user, address, broker, deadline);
+      unfinished = () -> {};
+      return counted;
+    } finally {
+      unfinished.close();
+    }
+  }
+
+  private void assumeUser(
+      Net.Connection opened, Principal user, String address, Net.Endpoint broker, Deadline deadline)
+      throws IOException {
+    // The pool has to close the connection at the deadline, but not after a success.
+    AtomicBoolean isKept = new AtomicBoolean();
+    Net.Connection socket =
+        new Wrapped(
+            opened,
+            () -> {
+              if (!isKept.get()) {
+                opened.close();
+              }
+            });
+    try (ConnectionPool pool =
+        new ConnectionPool(
+            host.with(connector((_, _) -> socket)),
+            "http",
+            MAX_RESPONSE_BYTES,
+            peers.credentials)) {
       ApiConnection connection = pool.connect(broker, deadline);
       SupportedVersions versions = connection.versions(deadline);
       List<String> groups = peers.needsUser ? List.copyOf(user.groups()) : List.of();
@@ -130,22 +168,24 @@ public final class Tunnels {
                 + broker
                 + " runs an older version, which cannot apply the ACLs of a user of HTTP");
       }
-      return socket.keep();
+      isKept.set(true);
     }
   }
 
-  /// A connection that a pool uses for a while, and that can outlive the pool.
-  private static final class Lent implements Net.Connection {
+  /// A connection whose first [#close] runs `closing` instead.
+  private static final class Wrapped implements Net.Connection {
     private final Net.Connection socket;
-    private volatile boolean isKept;
+    private final Closeable closing;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    Lent(Net.Connection socket) {
+    Wrapped(Net.Connection socket, Closeable closing) {
       this.socket = socket;
+      this.closing = closing;
     }
 
-    Net.Connection keep() {
-      isKept = true;
-      return socket;
+    @Override
+    public boolean hasBufferedInput() {
+      return socket.hasBufferedInput();
     }
 
     @Override
@@ -170,8 +210,8 @@ public final class Tunnels {
 
     @Override
     public void close() throws IOException {
-      if (!isKept) {
-        socket.close();
+      if (isClosed.compareAndSet(false, true)) {
+        closing.close();
       }
     }
   }

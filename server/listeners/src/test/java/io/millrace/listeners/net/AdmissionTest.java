@@ -68,6 +68,17 @@ final class AdmissionTest {
   }
 
   @Test
+  void outgoingConnectionsTakeDescriptorsToo() {
+    Admission admission = admission(limits(ANY, ANY, ""));
+    admission.setCapacity(
+        new ConnectionCapacity(2, Long.MAX_VALUE, ANY, Set.of(), Optional.empty()));
+    admission.addOutgoing("A", 2);
+    assertThat(admission.enter("A", "10.0.0.1").orElseThrow()).contains("ulimit -n");
+    admission.addOutgoing("A", -1);
+    assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
+  }
+
+  @Test
   void aFullNodeRefusesClientsAndStillLetsOtherNodesIn() {
     Admission admission = admission(limits(ANY, ANY, ""));
     admission.setCapacity(
