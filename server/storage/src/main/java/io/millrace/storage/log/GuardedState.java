@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /// The lock of a log, and the only access to the state that it guards: callers pass operations to
 /// this class, which runs them under the lock. Operations may take only the locks of the flush
-/// queue, deletions, the directory failure and files.
+/// queue, deletions, the directory failure, the lost offsets and files.
 public final class GuardedState {
   /// Reads or changes the state.
   public interface Operation<T, E extends Exception> {

@@ -169,6 +169,23 @@ public final class LogDamage {
         .reduce(offset, Math::max);
   }
 
+  /// Lists the offsets that a new leader skips after a lost end. Recovery has not listed those of
+  /// [RecoveryCase#UNFLUSHED_LOST], because a follower would have copied them again.
+  void noteSkipped(OffsetRange skipped, TopicPartition partition) throws IOException {
+    if (isEndGuessed
+        && !skipped.isEmpty()
+        && !LostOffsets.without(List.of(skipped), lostOffsetsForFollower()).isEmpty()) {
+      try {
+        noteLost(List.of(skipped));
+      } catch (DiskFullException e) {
+        throw e; // The skip needs space too, and is retried.
+      } catch (IOException e) {
+        LOG.error("Cannot list lost offsets in {}: {}", path, e.getMessage());
+      }
+      LOG.warn("this replica of {} lacks the offsets [{}]", partition, skipped);
+    }
+  }
+
   /// Notes, durably, offsets that this replica or its leader has lost.
   public void noteLost(List<OffsetRange> offsets) throws IOException {
     hasNotedLoss = true;

@@ -307,6 +307,7 @@ public final class PartitionLog {
           state.beginEpoch(leaderEpoch);
           long start = state.endOffset();
           state.noteSkipping();
+          damage.noteSkipped(new OffsetRange(start, state.nextOffsetAfterLoss()), partition());
           LogAppends.skipTo(state, state.nextOffsetAfterLoss(), leaderEpoch, clock.wallMs());
           return start;
         });

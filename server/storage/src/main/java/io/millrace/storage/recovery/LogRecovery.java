@@ -4,6 +4,7 @@ import io.millrace.host.Disk;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.DamageMark;
 import io.millrace.storage.checkpoint.JournalLoss;
+import io.millrace.storage.checkpoint.LostOffsets;
 import io.millrace.storage.file.Durability;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
@@ -19,6 +20,7 @@ import io.millrace.storage.segment.SegmentState;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -197,14 +199,17 @@ public final class LogRecovery {
       reached = Math.max(reached, LeaderEpochs.lastStart(disk, directory));
     }
     boolean isExact = state != null && state.isExact();
-    // Committed records were only in the page cache, and later ones may have been read, too.
-    boolean hasLostPower =
-        isCommittedUnflushed
-            && state != null
-            && state.offsets().highWatermark() > segments.endOffset();
-    return (findings.isEndLost() || hasLostPower) && !isExact
+    return (findings.isEndLost() && !isExact) || hasLostPower()
         ? reached + MAX_SINCE_CHECKPOINT
         : reached;
+  }
+
+  /// Whether committed records were only in the page cache. Later ones may have been read, too.
+  private boolean hasLostPower() {
+    return isCommittedUnflushed
+        && state != null
+        && !state.isExact()
+        && state.offsets().highWatermark() > segments.endOffset();
   }
 
   /// Whether the log had records. A new log may be in the checkpoint before its first file is on
@@ -293,8 +298,16 @@ public final class LogRecovery {
       segments.salvageAmong(files, e.segmentOffset());
       return finish(files);
     }
+    // Flushed records that are missing count as damage, and are listed already.
+    boolean lacksUnflushed =
+        state != null && hasLostPower() && state.offsets().highWatermark() > state.offsets().end();
+    findings.note(lacksUnflushed, RecoveryCase.UNFLUSHED_LOST);
     Findings found = findings.finish(files.setAside());
-    producers.reportOpenAt(found.lost(), files, segments.all());
+    List<OffsetRange> lost = new ArrayList<>(found.lost());
+    if (lacksUnflushed) {
+      lost.add(new OffsetRange(end, found.damage().nextOffset()));
+    }
+    producers.reportOpenAt(LostOffsets.merged(lost), files, segments.all());
     segments.force();
     return new Opened(
         segments.all(),

@@ -40,6 +40,10 @@ public enum RecoveryCase {
   /// As [#TORN_TAIL], with nothing but zeros: the file had grown and its bytes were not written.
   ZERO_TAIL("has a tail of zeros, which was truncated"),
 
+  /// In mode `replicated`, the log ends below its checkpointed high watermark. That mode allows the
+  /// loss. A follower copies the records again; a leader skips their offsets, and lists them.
+  UNFLUSHED_LOST("has lost committed records that were not flushed yet (durability=replicated)"),
+
   /// Below the flushed point a batch header cannot be read or the file ends: acknowledged records
   /// may be gone. The segment is set aside, and all valid batches of it are copied to a new one.
   DAMAGED_BELOW_FLUSHED("is damaged below its flushed point"),
@@ -131,6 +135,7 @@ public enum RecoveryCase {
           WRITTEN_AGAIN,
           TORN_TAIL,
           ZERO_TAIL,
+          UNFLUSHED_LOST,
           SEALED_SEGMENT_LONGER,
           INDEX_REBUILT,
           SNAPSHOT_REBUILT,

@@ -158,6 +158,8 @@ final class OperatorsFilesTest {
     try (LogDirectory directory =
         LogDirectory.open(Fixture.withDisk(host, disk), copy, Fixture.OPTIONS)) {
       PartitionLog log = Fixture.openLog(directory, cached);
+      assertThat(log.damage().cases()).contains(RecoveryCase.UNFLUSHED_LOST);
+      assertThat(log.damage().lostOffsets()).as("a follower would copy them").isEmpty();
       log.setHighWatermark(() -> 0);
       disk.isFull = true;
       assertThatThrownBy(() -> log.beginLeading(1, false)).isInstanceOf(IOException.class);
@@ -167,6 +169,8 @@ final class OperatorsFilesTest {
       PartitionLog log = Fixture.openLog(directory, cached);
       log.beginLeading(2, false);
       assertThat(log.logEndOffset()).isGreaterThan(LogRecovery.MAX_SINCE_CHECKPOINT);
+      assertThat(log.damage().lostOffsets())
+          .containsExactly(new OffsetRange(0, log.logEndOffset()));
     }
   }
 
