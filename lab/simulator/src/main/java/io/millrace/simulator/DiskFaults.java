@@ -16,6 +16,7 @@ public final class DiskFaults {
   private long slowNanos;
   private final List<Path> frozen = new ArrayList<>();
   private int descriptorLimit = Integer.MAX_VALUE;
+  private boolean refusesDirectReads;
   private int calls;
   private int failingCall;
   private boolean keepsFailing;
@@ -43,6 +44,15 @@ public final class DiskFaults {
   /// they are lost, even if a later force succeeded.
   public void fail(Operation operation, Path path) {
     rules.add(new Rule(operation, SimulatedDisk.absolute(path)));
+  }
+
+  /// Makes this a file system without direct reads, for good.
+  public void refuseDirectReads() {
+    refusesDirectReads = true;
+  }
+
+  boolean refusesDirectReads() {
+    return refusesDirectReads;
   }
 
   /// Makes one call fail with an IO error. The calls of all operations count, from 1.

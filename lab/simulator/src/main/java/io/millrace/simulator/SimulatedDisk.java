@@ -202,7 +202,11 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public File openUncached(Path path) throws IOException {
-    return openToRead(path, SimulatedFile.Access.UNCACHED);
+    return openToRead(
+        path,
+        faults.refusesDirectReads()
+            ? SimulatedFile.Access.CACHED_INSTEAD
+            : SimulatedFile.Access.UNCACHED);
   }
 
   private File openToRead(Path path, SimulatedFile.Access access) throws IOException {

@@ -14,6 +14,7 @@ final class SimulatedFile implements Disk.File {
   enum Access {
     READ,
     UNCACHED,
+    CACHED_INSTEAD,
     WRITE,
 
     /// Writes reach the disk at once, ahead of earlier ones that are in the page cache.
@@ -35,6 +36,11 @@ final class SimulatedFile implements Disk.File {
     this.generation = generation;
     inode.opened();
     disk.noteOpenFiles(1);
+  }
+
+  @Override
+  public boolean isCachedInstead() {
+    return access == Access.CACHED_INSTEAD;
   }
 
   @Override
@@ -128,7 +134,7 @@ final class SimulatedFile implements Disk.File {
 
   private void checkWritable() throws IOException {
     checkOpen();
-    if (access == Access.READ || access == Access.UNCACHED) {
+    if (access != Access.WRITE && access != Access.DIRECT) {
       throw new NonWritableChannelException();
     }
   }

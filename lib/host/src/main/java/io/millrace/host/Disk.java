@@ -101,6 +101,11 @@ public interface Disk {
     /// read, or -1 if `position` is at or beyond the end.
     int read(ByteBuffer target, long position) throws IOException;
 
+    /// Whether [Disk#openUncached] had to open this file through the page cache.
+    default boolean isCachedInstead() {
+      return false;
+    }
+
     /// Writes all of `source` at `position`.
     void write(ByteBuffer source, long position) throws IOException;
 

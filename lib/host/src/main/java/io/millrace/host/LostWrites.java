@@ -12,7 +12,8 @@ public final class LostWrites {
   private LostWrites() {}
 
   /// Compares a range of a file with the disk, and durably writes again what differs. After this,
-  /// an fsync covers the whole range. Returns whether anything differed.
+  /// an fsync covers the whole range. Returns whether anything differed. Without direct IO nothing
+  /// can be compared, so all of the range is written.
   public static boolean rewrite(Disk disk, Path path, long from, long to) throws IOException {
     if (from >= to) {
       return false;
@@ -22,6 +23,7 @@ public final class LostWrites {
     boolean hasDiffered = false;
     try (Disk.File file = disk.open(path, Disk.OpenMode.EXISTING);
         Disk.File uncached = disk.openUncached(path)) {
+      boolean writesAll = uncached.isCachedInstead();
       int step = CHUNK_BYTES;
       for (long at = from, end; at < to; at = end) {
         end = Math.min(to, at - at % step + step);
@@ -40,13 +42,26 @@ public final class LostWrites {
             || !stored.flip().equals(cached)) {
           file.write(cached, at);
           hasDiffered = true;
+        } else if (writesAll) {
+          writesAll = tryOverwrite(file, cached, at);
         }
       }
-      if (hasDiffered) {
+      if (hasDiffered || uncached.isCachedInstead()) {
         file.force();
       }
     }
     return hasDiffered;
+  }
+
+  private static boolean tryOverwrite(Disk.File file, ByteBuffer source, long position)
+      throws IOException {
+    try {
+      file.write(source, position);
+      return true;
+    } catch (DiskFullException e) {
+      // Only a copy-on-write file system needs space for this. It keeps no pages of a failed fsync.
+      return false;
+    }
   }
 
   private static boolean tryRead(Disk.File file, ByteBuffer target, long position) {

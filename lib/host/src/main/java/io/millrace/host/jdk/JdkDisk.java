@@ -102,7 +102,7 @@ final class JdkDisk implements Disk {
   @Override
   public File openUncached(Path path) throws IOException {
     UncachedFile uncached = UncachedFile.open(path);
-    return uncached == null ? openReadOnly(path) : uncached;
+    return uncached == null ? new JdkFile(path, channel(path, READ), true) : uncached;
   }
 
   private File open(Path path, OpenOption... options) throws IOException {

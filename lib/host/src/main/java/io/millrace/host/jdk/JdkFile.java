@@ -12,13 +12,24 @@ import java.util.concurrent.locks.ReentrantLock;
 final class JdkFile implements Disk.File {
   private final Path path;
   private final FileChannel channel;
+  private final boolean isCachedInstead;
 
   /// Held while the position of the channel is in use. All other calls name their own.
   private final ReentrantLock positioning = new ReentrantLock();
 
   JdkFile(Path path, FileChannel channel) {
+    this(path, channel, false);
+  }
+
+  JdkFile(Path path, FileChannel channel, boolean isCachedInstead) {
+    this.isCachedInstead = isCachedInstead;
     this.path = path;
     this.channel = channel;
+  }
+
+  @Override
+  public boolean isCachedInstead() {
+    return isCachedInstead;
   }
 
   FileChannel channel() {

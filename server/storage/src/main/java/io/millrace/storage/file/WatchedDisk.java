@@ -177,6 +177,11 @@ public final class WatchedDisk extends ForwardingDisk {
     }
 
     @Override
+    public boolean isCachedInstead() {
+      return file.isCachedInstead();
+    }
+
+    @Override
     public int read(ByteBuffer target, long position) throws IOException {
       return call(
           others,

@@ -263,7 +263,7 @@ final class RecoveredSegments {
       stop = scanner.scan(from, size, endOffset, true, (w, at, p, n) -> accept(segment, w, at, n));
       if (stop > from) {
         findings.add(RecoveryCase.VALID_TAIL);
-        if (file.failedReads() == 0) {
+        if (file.failedReads() == 0 && !isSealedLink(segment, files)) {
           rewriteLost(segment.file().path(), from, stop);
         }
         // The name of a segment is durable once any of its bytes are flushed.
@@ -289,6 +289,12 @@ final class RecoveredSegments {
           segment.baseOffset(),
           isLast ? RecoveryCase.DAMAGED_LAST_BATCH : RecoveryCase.DAMAGED_BEFORE_VALID);
     }
+  }
+
+  /// The file of an imported segment may belong to another directory, and is never written.
+  private boolean isSealedLink(Segment segment, LogFiles files) throws IOException {
+    return segment.baseOffset() != files.segments().getLast()
+        && LinkedSegments.contains(disk, directory, segment.baseOffset());
   }
 
   private void rewriteLost(Path path, long from, long to) throws IOException {

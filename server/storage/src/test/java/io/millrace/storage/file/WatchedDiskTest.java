@@ -39,7 +39,7 @@ final class WatchedDiskTest {
             callAll(Disk.File.class, watched.openUncached(Path.of("a")));
           });
     }
-    assertThat(uncounted).containsExactly("lend");
+    assertThat(uncounted).containsExactlyInAnyOrder("lend", "isCachedInstead");
     assertThat(counted).contains("space", "exists", "read", "close");
   }
 

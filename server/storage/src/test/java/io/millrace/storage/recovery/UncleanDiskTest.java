@@ -41,6 +41,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a start finds on Linux after an unclean stop: bytes that only the page cache has, bad
@@ -108,8 +109,12 @@ final class UncleanDiskTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void recordsThatAFailedFsyncHasLeftInThePageCacheAreWrittenAgain(boolean hasCheckpoint) {
+  @CsvSource({"false, true", "true, true", "false, false", "true, false"})
+  void recordsThatAFailedFsyncHasLeftInThePageCacheAreWrittenAgain(
+      boolean hasCheckpoint, boolean hasDirectIo) {
+    if (!hasDirectIo) {
+      host.disk().faults().refuseDirectReads();
+    }
     live(
         (directory, log) -> {
           append(log, 1);
