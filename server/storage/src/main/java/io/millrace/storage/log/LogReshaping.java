@@ -196,6 +196,15 @@ public final class LogReshaping {
         });
   }
 
+  /// Like [#roll], but also beyond the budget for segments, because consumers wait for a repair.
+  public void rollForRepair(long nowMs) throws IOException {
+    guarded.write(
+        state -> {
+          LogRetention.rollBeyondBudget(state, home, nowMs);
+          return state;
+        });
+  }
+
   public CompactionHolds holds() {
     return holds;
   }

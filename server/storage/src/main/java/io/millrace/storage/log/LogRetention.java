@@ -144,10 +144,16 @@ public final class LogRetention {
 
   /// Rolls the active segment if it has records and there is space.
   static void roll(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
+    if (state.segments().active().sizeInBytes() > 0
+        && home.segments().allowsEarlyRoll(state.segments().count())) {
+      rollBeyondBudget(state, home, nowMs);
+    }
+  }
+
+  static void rollBeyondBudget(LogState state, LogHome home, long nowMs)
+      throws LogDirectoryFailedException {
     try {
-      if (state.segments().active().sizeInBytes() > 0
-          && home.segments().allowsEarlyRoll(state.segments().count())
-          && !tryRoll(state, nowMs)) {
+      if (state.segments().active().sizeInBytes() > 0 && !tryRoll(state, nowMs)) {
         LOG.debug("no space for another segment of {}", state);
       }
     } catch (IOException e) {

@@ -84,6 +84,12 @@ public interface OtherReplicas {
     return true;
   }
 
+  /// Counts a failure to read the outcomes of transactions. Returns whether the repair tries again,
+  /// instead of going on without them.
+  default boolean retryOutcomes() {
+    return false;
+  }
+
   /// Reports a log whose missing records could not be copied for a while. If another replica has
   /// them and could lead, this replica no longer counts as having them, and is replicated again
   /// from `lostFrom` on.

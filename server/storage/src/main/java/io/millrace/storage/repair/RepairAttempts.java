@@ -28,6 +28,7 @@ final class RepairAttempts implements OtherReplicas {
   private final OtherReplicas others;
   private Deadline deadline = Deadline.NEVER;
   private int failures;
+  private int outcomeFailures;
 
   /// Whether the other replicas have last responded with damage of their own.
   private boolean isDamagedElsewhere;
@@ -87,6 +88,11 @@ final class RepairAttempts implements OtherReplicas {
   @Override
   public boolean mayGiveUpUnreadable() {
     return failures + 1 >= ATTEMPTS_BEFORE_LOSS;
+  }
+
+  @Override
+  public boolean retryOutcomes() {
+    return ++outcomeFailures < ATTEMPTS_BEFORE_LOSS;
   }
 
   int failures() {

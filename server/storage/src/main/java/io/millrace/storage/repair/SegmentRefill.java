@@ -51,7 +51,7 @@ final class SegmentRefill {
     int truncations = log.truncations();
     SegmentSalvage.requireSpace(disk, segment.file().path(), segment.sizeInBytes());
     if (segment == log.view().segments().active()) {
-      log.reshaping().roll(log.home().host().clock().wallMs());
+      log.reshaping().rollForRepair(log.home().host().clock().wallMs());
       log.flush();
     }
     CompactedSegment target =

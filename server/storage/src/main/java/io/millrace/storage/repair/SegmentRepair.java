@@ -14,6 +14,8 @@ import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.SegmentSwap;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.CorruptIndexException;
+import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.EndedTransaction;
 import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.Segment;
@@ -22,10 +24,13 @@ import io.millrace.storage.segment.SegmentScanner;
 import io.millrace.storage.segment.TransactionIndex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +69,9 @@ final class SegmentRepair {
 
   /// Finds the aborted transactions in the batches, if the segment's index of them is damaged too.
   private @Nullable ProducerStates replay;
+
+  /// The producers of the transactions that [#replay] had open at a gap, by their first offsets.
+  private final Map<Long, Long> undecided = new TreeMap<>();
 
   SegmentRepair(PartitionLog log, OtherReplicas others) {
     this.log = log;
@@ -111,7 +119,7 @@ final class SegmentRepair {
           .close();
     }
     if (damaged == log.view().segments().active()) {
-      log.reshaping().roll(log.home().host().clock().wallMs());
+      log.reshaping().rollForRepair(log.home().host().clock().wallMs());
       log.flush();
     }
     LogSegments sealed = log.view().segments();
@@ -168,7 +176,7 @@ final class SegmentRepair {
       }
       List<OffsetRange> gaps =
           Stream.concat(lost.stream(), absent.stream().filter(_ -> differs)).toList();
-      LostMarkers markers = gaps.isEmpty() ? LostMarkers.none(log) : findMarkers(repaired);
+      LostMarkers markers = gaps.isEmpty() ? LostMarkers.none(log) : findMarkers(repaired, gaps);
       if (markers.hasAnyIn(gaps)) {
         // The markers belong between the batches, but only all batches show which ones are lost.
         List<OffsetRange> lostBefore = List.copyOf(lost);
@@ -202,15 +210,24 @@ final class SegmentRepair {
     return target.finish().orElseThrow();
   }
 
-  private LostMarkers findMarkers(Segment repaired) {
+  private LostMarkers findMarkers(Segment repaired, List<OffsetRange> gaps) throws IOException {
     List<LostCommits.Commit> commits = List.of();
     try {
       if (replay == null) {
         commits = new LostCommits(log, repaired).find();
       }
     } catch (IOException e) {
-      LOG.warn(
-          "{} cannot tell whether it has lost commit markers: {}", log.partition(), e.getMessage());
+      if (e instanceof DamagedBatchException other) {
+        log.home().damages().add(log.partition(), other.segmentOffset());
+      }
+      if (others.retryOutcomes()) {
+        throw e;
+      }
+      LOG.error(
+          "{} cannot tell whether offsets {} had commit markers: {}. A transaction that was open there may later count as aborted",
+          log.partition(),
+          LossReport.text(gaps),
+          e.getMessage());
     }
     return new LostMarkers(log, aborted, commits);
   }
@@ -224,6 +241,7 @@ final class SegmentRepair {
     absent.clear();
     emptyThere.clear();
     lost.clear();
+    undecided.clear();
     target.drop();
     readAborted(damaged);
     Disk.File file = damaged.file().acquire();
@@ -347,11 +365,16 @@ final class SegmentRepair {
   }
 
   /// Leaves a gap, and adds it to `gaps`. Returns the offset after it.
-  private static long skip(
+  private long skip(
       CompactedSegment target, OffsetRange gap, List<OffsetRange> gaps, LostMarkers markers)
       throws IOException {
     if (!gap.isEmpty()) {
       gaps.add(gap);
+      if (replay != null) {
+        replay.active().stream()
+            .filter(each -> each.transactionStartOffset() >= 0)
+            .forEach(each -> undecided.put(each.transactionStartOffset(), each.producerId()));
+      }
       markers.write(target, gap);
     }
     return gap.to();
@@ -395,6 +418,10 @@ final class SegmentRepair {
         aborted.add(index.entryAt(i));
       }
     } catch (IOException e) {
+      boolean isLost = e instanceof CorruptIndexException || e instanceof NoSuchFileException;
+      if (!isLost && others.retryOutcomes()) {
+        throw e;
+      }
       LOG.warn("{}: {}; it is rebuilt from the markers that are left", path, e.getMessage());
       replay = log.reshaping().replayProducersTo(damaged.baseOffset());
     }
@@ -432,6 +459,13 @@ final class SegmentRepair {
           log.partition(),
           LossReport.text(lost),
           damaged.file().path());
+      undecided.forEach(
+          (first, producer) ->
+              LOG.error(
+                  "{} may have lost the marker of producer {}'s transaction from offset {} on. It may count as committed or as aborted here, whatever its true outcome",
+                  log.partition(),
+                  producer,
+                  first));
     }
     return true;
   }

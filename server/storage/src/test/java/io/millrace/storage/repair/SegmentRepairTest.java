@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Disk;
+import io.millrace.host.ForwardingDisk;
 import io.millrace.host.Host;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatchBuilder;
@@ -21,14 +22,17 @@ import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.file.OpenFiles;
 import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.recovery.RecoveryCase;
 import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.EndMarker;
 import io.millrace.storage.segment.LogSlice;
+import io.millrace.storage.segment.SegmentBudget;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -40,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -384,6 +389,71 @@ final class SegmentRepairTest {
     Files.write(Fixture.file(data, base, LogNames.LOG + LogNames.RESTORED), intact);
     reopen();
     assertThat(Fixture.logFile(data, base)).hasBinaryContent(intact);
+  }
+
+  @Test
+  void theActiveSegmentIsRepairedBeyondTheBudgetForSegments() throws Exception {
+    directory.close();
+    SegmentBudget budget = new SegmentBudget(1);
+    budget.note(temporary.resolve("other"), 1, host.clock());
+    directory =
+        LogDirectory.open(
+            host,
+            temporary.resolve("data"),
+            Fixture.OPTIONS.withBudgets(
+                new ProducerBudget(1 << 20), budget, new OpenFiles(() -> 100)));
+    log = Fixture.openLog(directory, CONFIG);
+    damage(host.disk(), temporary.resolve("data"), 12, Damage.BYTE_CHANGED);
+    assertThat(new SegmentRepair(log, new Copies(other)).run(13)).isTrue();
+    assertHoldsForGood();
+  }
+
+  /// Each file that the repair opens to read fails once.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPassingErrorChangesNoOutcome(boolean isCommit) throws Exception {
+    Fixture.appendInTransaction(log, 1, 2, 0, 1);
+    log.reshaping().roll(host.clock().wallMs());
+    long marker = log.logEndOffset();
+    Fixture.end(log, 1, 2, isCommit);
+    Fixture.appendInTransaction(log, 1, 2, 1, 1);
+    Fixture.end(log, 1, 2, !isCommit);
+    log.reshaping().roll(host.clock().wallMs());
+    Map<Long, String> before = outcomes();
+    directory.close();
+    AtomicInteger untilFailure = new AtomicInteger();
+    Disk failing =
+        new ForwardingDisk(host.disk()) {
+          @Override
+          public File openReadOnly(Path path) throws IOException {
+            if (untilFailure.decrementAndGet() == 0) {
+              throw new IOException("Input/output error");
+            }
+            return super.openReadOnly(path);
+          }
+        };
+    for (int call = 1; ; call++) {
+      Path copy = Files.createDirectory(temporary.resolve("copy" + call));
+      Fixture.copy(temporary.resolve("data"), copy);
+      try (Disk.File file = failing.open(Fixture.logFile(copy, marker), Disk.OpenMode.EXISTING)) {
+        file.write(ByteBuffer.wrap(new byte[] {99}), 30);
+      }
+      try (LogDirectory opened = LogDirectory.open(host.with(failing), copy, Fixture.OPTIONS)) {
+        log = Fixture.openLog(opened, CONFIG);
+        OtherReplicas attempts = new RepairAttempts(host.clock(), OtherReplicas.NONE);
+        untilFailure.set(call);
+        try {
+          assertThat(new SegmentRepair(log, attempts).run(marker)).isTrue();
+        } catch (IOException e) {
+          assertThat(new SegmentRepair(log, attempts).run(marker)).isTrue();
+        }
+        boolean hasFailed = untilFailure.getAndSet(0) <= 0;
+        assertThat(outcomes()).as("call %d", call).isEqualTo(before);
+        if (!hasFailed) {
+          break;
+        }
+      }
+    }
   }
 
   @Test
