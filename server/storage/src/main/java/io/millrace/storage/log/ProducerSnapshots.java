@@ -25,6 +25,7 @@ final class ProducerSnapshots {
   private long lastOffset;
 
   private long bytesSinceLast;
+  private boolean mayLastHaveProducers;
 
   /// The offsets of the snapshots that this process has written. Created with the first.
   private @Nullable ArrayDeque<Long> written;
@@ -33,6 +34,7 @@ final class ProducerSnapshots {
     this.disk = disk;
     this.directory = directory;
     this.lastOffset = lastOffset;
+    this.mayLastHaveProducers = lastOffset >= 0;
     this.bytesSinceLast = bytesSinceLast;
   }
 
@@ -50,12 +52,13 @@ final class ProducerSnapshots {
   }
 
   /// Writes a snapshot as of the end of the log. It need not be durable: if a crash corrupts it,
-  /// its checksum fails, and more batch headers are read instead. An empty one is written only when
-  /// it is due: it limits the scan once a first producer has come.
+  /// its checksum fails, and more batch headers are read instead. An empty one is written when it
+  /// is due, to limit the scan once a first producer has come. It also replaces an earlier one,
+  /// which may have a transaction open whose marker compaction removes.
   ///
   /// @param isPinned selects the old snapshots that stay
   void write(ProducerStates producers, long endOffset, LongPredicate isPinned) throws IOException {
-    if ((producers.isEmpty() && !isDue()) || lastOffset == endOffset) {
+    if ((producers.isEmpty() && !isDue() && !mayLastHaveProducers) || lastOffset == endOffset) {
       return;
     }
     ProducerSnapshot.write(disk, directory, endOffset, ProducerSnapshot.encode(producers));
@@ -75,12 +78,14 @@ final class ProducerSnapshots {
     }
     lastOffset = endOffset;
     bytesSinceLast = 0;
+    mayLastHaveProducers = !producers.isEmpty();
   }
 
   /// Notes that the log was truncated at `endOffset`, and that later snapshots were removed.
   void noteTruncated(long endOffset) {
     if (lastOffset > endOffset) {
       lastOffset = -1;
+      mayLastHaveProducers = true;
     }
   }
 }

@@ -123,6 +123,19 @@ final class ProducerTest {
   }
 
   @Test
+  void aCrashBringsNoProducerBackThatHadExpiredBeforeARoll(@TempDir Path copy) throws IOException {
+    append(log, ofProducer(9, 0, 0, 2));
+    log.reshaping().roll(0);
+    append(log, ofProducer(9, 0, 2, 2));
+    assertThat(log.expireProducers(Long.MAX_VALUE, 0)).isOne();
+    log.reshaping().roll(0);
+    append(log, ofProducer(10, 0, 0, 2));
+    log.flush();
+    crash(copy.resolve("1"));
+    assertThat(log.activeProducers()).extracting(ActiveProducer::producerId).containsExactly(10L);
+  }
+
+  @Test
   void collectsProducersFromTheLogIfTheSnapshotIsDamaged() throws IOException {
     appendTen();
     directory.close();
