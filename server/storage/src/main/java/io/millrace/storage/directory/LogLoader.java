@@ -297,7 +297,16 @@ final class LogLoader {
   void settle(TopicPartition partition) throws IOException {
     moved.settle(partition);
     if (marked.remove(partition)) {
-      LogMarks.settle(home, directory.resolve(partition.toString()));
+      Path path = directory.resolve(partition.toString());
+      try {
+        LogMarks.settle(home, path);
+      } catch (DiskFullException e) {
+        home.checkpoints().noteMark(path);
+        throw e;
+      } catch (IOException e) {
+        // The log counts as open. With its mark, a start would install a half-written segment.
+        throw home.failure().happen(e);
+      }
     }
   }
 

@@ -57,7 +57,11 @@ public final class SmallFile {
       }
       disk.rename(temporary, path);
     } catch (DiskFullException e) {
-      disk.delete(temporary); // frees its space
+      try {
+        disk.delete(temporary); // frees its space
+      } catch (IOException alsoFull) {
+        e.addSuppressed(alsoFull); // A copy-on-write file system needs space to delete, too.
+      }
       throw e;
     }
   }
