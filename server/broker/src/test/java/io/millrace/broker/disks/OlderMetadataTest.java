@@ -74,6 +74,29 @@ final class OlderMetadataTest {
   }
 
   @Test
+  void idleBrokersRefuseABackupFromBeforeAChangeOfSettings() {
+    try (OneTopicCluster test = new OneTopicCluster(3, List.of(DATA), SETTINGS)) {
+      test.write();
+      test.pass(Duration.ofSeconds(30));
+      SimulatedCluster.Copy backup = test.cluster.copy();
+      test.run(
+          client ->
+              client
+                  .admin()
+                  .settings()
+                  .change(
+                      SettingsOf.TOPIC,
+                      OneTopicCluster.NAME.topic(),
+                      Map.of("retention.ms", Optional.of("-1"))));
+      test.pass(Duration.ofSeconds(5));
+
+      restart(test, backup, false);
+
+      assertThat(test.cluster.nodes()).noneMatch(Node::isServing);
+    }
+  }
+
+  @Test
   void nothingIsCompactedByTheSettingsOfTheBackup() {
     try (OneTopicCluster test = new OneTopicCluster(3, List.of(DATA), SETTINGS)) {
       test.create("c", 1, 3, Map.of("cleanup.policy", "compact", "segment.ms", "1000"));

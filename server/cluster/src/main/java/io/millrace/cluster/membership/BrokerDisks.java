@@ -9,6 +9,7 @@ import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.DiskUse;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.Impairment;
 import io.millrace.metadata.SharedSettings;
 import io.millrace.metadata.config.BrokerKeys;
@@ -17,6 +18,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.health.DirectoryState;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,7 +156,7 @@ public final class BrokerDisks {
   }
 
   /// Keeps the settings of older metadata from deleting records. It does not depend on the
-  /// controller's finding: a broker that was down or idle since the backup has no later stamp.
+  /// controller's finding: a broker that was down since the backup has no later stamp.
   public void suspendRetentionIfAsked() {
     if (config.settings().get(BrokerKeys.ACCEPT_OLDER_METADATA)) {
       LOG.warn(
@@ -189,6 +191,28 @@ public final class BrokerDisks {
         "This broker has seen other metadata than these. It holds no partition, and joins all the same");
     isUnstamped = true;
     return true;
+  }
+
+  /// Stamps the directories after a change of settings, users or ACLs. An idle broker would
+  /// otherwise accept a backup from before the change, and delete records by its retention.
+  @SuppressWarnings("ReferenceEquality") // images share the parts that have not changed
+  void noteImage(ImageDelta delta) {
+    if (isRegistered
+        && (!delta.changedConfigs().isEmpty()
+            || delta.before().clients() != delta.after().clients())) {
+      directories.stampSoon();
+    }
+  }
+
+  /// Returns the error that ends a running broker whose metadata have gone back. The stamp makes
+  /// its next start refuse them too, while their log is shorter.
+  ///
+  /// @param seenOffset the last one of the newer metadata
+  IOException refuseOlderMetadata(long seenOffset) {
+    if (directories.all().stream().noneMatch(each -> each.state().hangs())) {
+      directories.stamp(old -> Math.max(old, seenOffset), old -> old);
+    }
+    return new IOException(olderMetadata());
   }
 
   /// The message for the operator when the metadata is older than the data.

@@ -201,13 +201,15 @@ public final class BrokerLifecycle implements ImageListener {
   /// replicas see the image, because they would delete the logs that it lacks.
   public void checkNotOlder(ImageDelta delta) {
     if (SeenStamps.in(delta.before(), brokerId, brokerEpoch).areMissingIn(delta.after())) {
-      throw new UncheckedIOException(new IOException(registration.disks().olderMetadata()));
+      throw new UncheckedIOException(
+          registration.disks().refuseOlderMetadata(delta.before().offset()));
     }
   }
 
   /// To be called once an image is in effect.
   @Override
   public void onImage(ImageDelta delta) {
+    registration.disks().noteImage(delta);
     lock.lock();
     try {
       // This broker may have caught up with the metadata. The controller unfences it when it knows.
@@ -380,7 +382,8 @@ public final class BrokerLifecycle implements ImageListener {
         }
         case NOT_CONTROLLER, REQUEST_TIMED_OUT -> pause(QUICK_RETRY);
         // This process cannot roll back the metadata that it has seen.
-        case INVALID_REGISTRATION -> throw new IOException(registration.disks().olderMetadata());
+        case INVALID_REGISTRATION ->
+            throw registration.disks().refuseOlderMetadata(request.currentMetadataOffset());
         case STALE_BROKER_EPOCH, BROKER_ID_NOT_REGISTERED -> {
           LOG.warn(
               "The controller does not know this broker any more ({}): registering again", error);

@@ -265,6 +265,11 @@ public final class Checkpoints {
     if (!hasChanged) {
       hasChanged = true;
     }
+    requireStamp();
+  }
+
+  /// Makes [#changes] differ, without a new checkpoint.
+  public void requireStamp() {
     if (!changedSinceLastPoll) {
       changedSinceLastPoll = true;
     }

@@ -154,6 +154,10 @@ final class DirectoryWatch {
     return disk.others().slowCount();
   }
 
+  void stampSoon() {
+    home.checkpoints().requireStamp();
+  }
+
   /// Writes the stamp on the calling task. If the disk is full, the old stamp stays.
   void setStamp(LongUnaryOperator change, LongUnaryOperator recordedChange) {
     try {

@@ -316,6 +316,11 @@ public final class LogDirectories implements Closeable {
     }
   }
 
+  /// Has the stamps raised in the background, as after a write.
+  public void stampSoon() {
+    online().forEach(directory -> directory.watch().stampSoon());
+  }
+
   /// Whether all directories are readable, and none has a log, not even of a deleted topic.
   public boolean holdNothing() {
     try {
