@@ -99,7 +99,11 @@ public record StorageProof(
   private boolean hasNewerDirectory(int brokerId, ClusterImage image) {
     BrokerStorage known = image.nodes().storage().get(brokerId);
     if (known == null) {
-      return recordedStamps.values().stream().anyMatch(stamp -> stamp >= 0);
+      // Earlier versions forgot the stamps of an unregistered broker, but not its replicas.
+      return recordedStamps.values().stream().anyMatch(stamp -> stamp >= 0)
+          && image.topics().all().stream()
+              .flatMap(topic -> topic.partitions().values().stream())
+              .noneMatch(partition -> partition.isOn(brokerId));
     }
     long lastStamp =
         known.directories().stream().mapToLong(DirectoryStatus::stamp).max().orElse(-1);

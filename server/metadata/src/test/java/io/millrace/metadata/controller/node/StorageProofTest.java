@@ -6,7 +6,9 @@ import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.Impairment;
+import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.RegisterBrokerRecord;
+import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.record.UnregisterBrokerRecord;
 import io.millrace.protocol.Uuid;
 import java.util.Collections;
@@ -42,6 +44,25 @@ final class StorageProofTest {
     assertThat(proof.mismatch(1, registered(2, 5, 10))).isPresent();
     assertThat(proof.mismatch(1, registered(1, 5, 10))).isPresent();
     assertThat(proof.mismatch(1, registered(1, 20, 20))).as("an old disk that returns").isEmpty();
+  }
+
+  @Test
+  void aBrokerThatAnEarlierVersionHasUnregisteredIsKnownByItsReplicas() {
+    Uuid topic = new Uuid(9, 9);
+    ClusterImage image =
+        registered(2, 5, 10)
+            .applyAll(
+                1,
+                List.of(
+                    TopicRecord.builder().name("orders").topicId(topic).build(),
+                    PartitionRecord.builder()
+                        .topicId(topic)
+                        .replicas(List.of(1))
+                        .directories(List.of(DIRECTORY))
+                        .build()));
+    var proof = new StorageProof(stamped(15), -1, List.of(topic), Map.of(DIRECTORY, 15L), -1);
+    assertThat(proof.mismatch(1, image)).isEmpty();
+    assertThat(proof.mismatch(3, image)).isPresent();
   }
 
   @Test
