@@ -14,6 +14,8 @@ import java.util.TreeMap;
 /// @param addresses of the voters
 record QuorumReport(
     String summary, Map<Integer, String> states, SortedMap<Integer, String> addresses) {
+  private static final long MAX_SILENCE_MS = 5_000;
+
   /// The report if no controller responds.
   static final QuorumReport UNKNOWN =
       new QuorumReport(
@@ -25,7 +27,8 @@ record QuorumReport(
     DescribeQuorumResponse.PartitionData log = response.topics().getFirst().partitions().getFirst();
     Map<Integer, String> states = new TreeMap<>();
     log.observers().forEach(each -> states.put(each.replicaId(), "follows, " + lag(each, log)));
-    log.currentVoters().forEach(each -> states.put(each.replicaId(), "votes, " + lag(each, log)));
+    log.currentVoters()
+        .forEach(each -> states.put(each.replicaId(), "votes, " + contact(each, log)));
     states.put(log.leaderId(), "leads");
     SortedMap<Integer, String> addresses = new TreeMap<>();
     for (DescribeQuorumResponse.Node node : response.nodes()) {
@@ -36,6 +39,17 @@ record QuorumReport(
         "controller %d in epoch %d, %d voters"
             .formatted(log.leaderId(), log.leaderEpoch(), log.currentVoters().size());
     return new QuorumReport(summary, states, addresses);
+  }
+
+  private static String contact(ReplicaState replica, DescribeQuorumResponse.PartitionData log) {
+    // A dead node has no lag while the metadata are quiet. The times are those of the leader.
+    long silenceMs =
+        log.currentVoters().stream().mapToLong(ReplicaState::lastFetchTimestamp).max().orElse(0)
+            - replica.lastFetchTimestamp();
+    if (replica.lastFetchTimestamp() >= 0 && silenceMs > MAX_SILENCE_MS) {
+      return "NO CONTACT for " + silenceMs / 1000 + " s";
+    }
+    return lag(replica, log);
   }
 
   private static String lag(ReplicaState replica, DescribeQuorumResponse.PartitionData log) {

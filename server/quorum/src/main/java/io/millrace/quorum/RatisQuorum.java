@@ -463,14 +463,21 @@ final class RatisQuorum implements Quorum {
         .findFirst();
   }
 
-  /// Transfers leadership to the voter with the longest log, if this node leads and is not the only
-  /// voter.
+  /// Transfers leadership to the responding voter with the longest log, if this node leads and is
+  /// not the only voter.
   void handLeadershipOver(Deadline deadline) throws CommandFailedException, InterruptedException {
     Optional<RaftPeerId> heir =
         changes.nodesAsLeader().voters().stream()
             .map(Peers::id)
             .filter(id -> !id.equals(engine.id()))
-            .max(Comparator.comparingLong(this::matchIndex));
+            .max(
+                Comparator.comparing(
+                        (RaftPeerId id) ->
+                            isRecent(
+                                id,
+                                FollowerInfo::getLastRpcResponseTime,
+                                settings.electionTimeoutMin()))
+                    .thenComparingLong(this::matchIndex));
     if (heir.isEmpty()) {
       return;
     }

@@ -77,11 +77,13 @@ final class Replies {
             || failure instanceof LeaderNotReadyException
             || failure instanceof LeaderSteppingDownException
             || failure instanceof AlreadyClosedException;
+    // Some of the engine's messages end with a stack trace.
+    String reason = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
     return isNotLeader
         ? new CommandFailedException(
             ErrorCode.NOT_CONTROLLER, "This node does not lead the metadata quorum")
         : new CommandFailedException(
             ErrorCode.REQUEST_TIMED_OUT,
-            "The change of the voters failed, and may be retried: " + failure.getMessage());
+            "The change of the voters failed, and may be retried: " + reason);
   }
 }
