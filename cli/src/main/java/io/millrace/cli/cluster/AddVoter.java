@@ -62,6 +62,7 @@ final class AddVoter extends AdminCommand {
       ClusterOperations client, int id, Net.Endpoint address, PrintWriter err)
       throws IOException, InterruptedException {
     boolean wasStarting = false;
+    boolean hasWaited = false;
     for (int attempt = 1; ; attempt++) {
       try {
         client.addVoter(id, address);
@@ -69,13 +70,22 @@ final class AddVoter extends AdminCommand {
       } catch (ClusterOperations.RefusedException e) {
         // The protocol has no error code for this.
         boolean isStarting = String.valueOf(e.getMessage()).contains("has not finished its start");
+        if (hasWaited
+            && !isStarting
+            && String.valueOf(e.getMessage()).contains("does not respond at")) {
+          throw new IOException(
+              "node %d has stopped during its start, and has no vote. Its log has the reason"
+                  .formatted(id),
+              e);
+        }
         // The start may also end just before the request does.
         if (!e.isTemporary()
             || !(isStarting || wasStarting || attempt == 1)
             || attempt == MAX_ATTEMPTS) {
           throw e;
         }
-        if (isStarting && !wasStarting) {
+        if (isStarting && !hasWaited) {
+          hasWaited = true;
           err.printf("waiting until node %d has started; its log shows the progress%n", id);
           err.flush();
         }

@@ -6,6 +6,7 @@ import io.millrace.protocol.message.DescribeBalanceResponse.BalancedBroker;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,39 +36,44 @@ final class Replicate extends AdminCommand {
     }
     Reassignments reassignments = new Reassignments(client, true);
     int before = -1;
-    while (true) {
-      DescribeClusterResponse cluster = client.cluster();
-      long running = cluster.brokers().stream().filter(each -> !each.isFenced()).count();
-      if (running < factor) {
-        throw new IOException(
-            "only %d brokers run, which is too few for %d replicas".formatted(running, factor));
-      }
-      Set<TopicPartition> inProgress = reassignments.inProgress();
-      ReplicatePlan plan =
-          new ReplicatePlan(factor, cluster.brokers(), client.topics(), inProgress);
-      if (plan.lacking() == 0) {
-        requireNoHiddenReplicas(client);
-        out.printf("every partition has at least %d replicas in sync%n", factor);
-        return;
-      }
-      if (plan.needsMoreBrokers()) {
-        throw new IOException(
-            "only %d running brokers are not draining, which is too few for %d replicas: add a broker, or cancel the drain"
-                .formatted(plan.staying(), factor));
-      }
-      if (plan.isStuck()) {
-        throw new IOException(
-            "%d partitions lack a replica because brokers %s do not run: start them, or drain them first"
-                .formatted(plan.lacking(), plan.missing()));
-      }
+    // Brokers that are missing at first are reported at once. Later they may only be restarting.
+    for (ReplicatePlan plan = plan(client, reassignments);
+        plan.lacking() > 0;
+        plan = retries().get(() -> plan(client, reassignments))) {
       if (plan.lacking() != before) {
         out.printf("%d partitions have fewer than %d replicas in sync%n", plan.lacking(), factor);
         out.flush();
         before = plan.lacking();
       }
-      reassignments.order(plan.targets());
+      List<Reassignments.Target> targets = plan.targets();
+      retries().run(() -> reassignments.order(targets));
       reassignments.pause();
     }
+    requireNoHiddenReplicas(client);
+    out.printf("every partition has at least %d replicas in sync%n", factor);
+  }
+
+  private ReplicatePlan plan(ClusterOperations client, Reassignments reassignments)
+      throws IOException {
+    DescribeClusterResponse cluster = client.cluster();
+    long running = cluster.brokers().stream().filter(each -> !each.isFenced()).count();
+    if (running < factor) {
+      throw new IOException(
+          "only %d brokers run, which is too few for %d replicas".formatted(running, factor));
+    }
+    Set<TopicPartition> inProgress = reassignments.inProgress();
+    ReplicatePlan plan = new ReplicatePlan(factor, cluster.brokers(), client.topics(), inProgress);
+    if (plan.lacking() > 0 && plan.needsMoreBrokers()) {
+      throw new IOException(
+          "only %d running brokers are not draining, which is too few for %d replicas: add a broker, or cancel the drain"
+              .formatted(plan.staying(), factor));
+    }
+    if (plan.lacking() > 0 && plan.isStuck()) {
+      throw new IOException(
+          "%d partitions lack a replica because brokers %s do not run: start them, or drain them first"
+              .formatted(plan.lacking(), plan.missing()));
+    }
+    return plan;
   }
 
   /// The balancer also counts the topics that the user may not describe. Its count differs for a

@@ -114,6 +114,7 @@ record Candidates(
       } catch (IOException e) {
         clock.sleep(QuorumRpc.RETRY_PAUSE);
         if (clock.isPast(deadline)) {
+          // The command `add-voter` looks for these words.
           throw new CommandFailedException(
               ErrorCode.REQUEST_TIMED_OUT,
               "Node %d does not respond at %s:%d: %s"

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -40,10 +41,17 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 final class GrowTest {
   private static final TopicPartition KEPT = new TopicPartition("kept", 0);
+  private static final AtomicInteger TESTS = new AtomicInteger();
 
   private final Repository repository = Repository.find();
-  private final Path folder = repository.root().resolve("lab/interop/target/brokers/GrowTest");
+  private final Path folder;
   private final List<NodeAddress> nodes = NodeAddress.free(3);
+
+  /// Each test keeps the logs of its nodes.
+  GrowTest() {
+    folder =
+        repository.root().resolve("lab/interop/target/brokers/GrowTest-" + TESTS.incrementAndGet());
+  }
 
   /// Starts like Kafka's sample configuration: one controller that knows of no other, and a broker
   /// that knows of this one.
@@ -138,7 +146,7 @@ final class GrowTest {
       try (Admin admin = others.admin()) {
         KafkaClients.await(
             "three brokers", () -> admin.describeCluster().nodes().get().size() == 3);
-        assertThat(cluster("replicate", "--factor", "3").output())
+        assertThat(cluster("replicate", "--factor", "3").orFail().output())
             .contains("every partition has at least 3 replicas in sync");
         assertThat(replicas(admin)).hasSize(3).startsWith(1);
         assertThat(admin.describeMetadataQuorum().quorumInfo().get().voters()).hasSize(3);
@@ -150,6 +158,14 @@ final class GrowTest {
           .extracting(ConsumerRecord::value)
           .containsExactly("alone", "without the first");
       others.createTopic("new", 1);
+
+      KafkaClients.await(
+          "node 1 is shown as silent",
+          () ->
+              new Shell(folder, second.bootstrap())
+                  .run("millrace cluster status")
+                  .out()
+                  .contains("votes, NO CONTACT"));
 
       first.start();
       loseAndJoinAgain(third, 3);
