@@ -130,6 +130,12 @@ final class SmallHistory {
 
   /// The row of the record at `offset`, which the table has read at `readAt`.
   TableAudit.Row row(long offset, long readAt) {
-    return new TableAudit.Row(at(offset).id, 0, readAt, at(offset).key, at(offset).value());
+    return new TableAudit.Row(
+        at(offset).id,
+        0,
+        readAt,
+        at(offset).timestampMs * 1000,
+        at(offset).key,
+        at(offset).value());
   }
 }

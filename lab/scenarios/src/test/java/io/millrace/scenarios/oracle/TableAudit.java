@@ -25,7 +25,12 @@ public final class TableAudit {
   ///
   /// @param id of its record in the ledger
   public record Row(
-      int id, long partition, long offset, @Nullable String key, @Nullable String value) {}
+      int id,
+      long partition,
+      long offset,
+      long timeMicros,
+      @Nullable String key,
+      @Nullable String value) {}
 
   public TableAudit(Ledger ledger, Uuid topicId) {
     this.ledger = ledger;
@@ -41,7 +46,9 @@ public final class TableAudit {
     for (Row row : stored) {
       Entry entry = ledger.entry(row.id);
       Checks.require(
-          entry.key.equals(row.key) && Objects.equals(entry.value(), row.value),
+          entry.key.equals(row.key)
+              && entry.timestampMs * 1000 == row.timeMicros
+              && Objects.equals(entry.value(), row.value),
           () -> "%s is not what was sent as %s".formatted(row, entry));
       topic.noteSeen(entry, row.offset);
       Row first = rows.put(entry, row);

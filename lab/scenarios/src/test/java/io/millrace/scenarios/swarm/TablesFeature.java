@@ -171,6 +171,7 @@ final class TablesFeature implements Feature {
         Integer.parseInt((String) header.get("value")),
         row.number("partition"),
         row.number("offset"),
+        row.number("timestamp"),
         row.text("key"),
         row.text("value"));
   }
