@@ -13,11 +13,12 @@ enum Doors {
       """
       java/lang/System\\.(currentTimeMillis|nanoTime).*
       java/time/\\w+\\.now.*
-      java/time/Clock\\.(system|tick).*
+      java/time/(Clock|InstantSource)\\.(system|tick).*
       java/util/(Date|GregorianCalendar)\\.<init>\\(\\).*
       java/util/Calendar\\.getInstance.*
       java/lang/Thread\\.sleep.*
-      java/lang/(Object\\.wait|Thread\\.join)\\(J.*
+      java/lang/(Object\\.wait|Thread\\.join)\\([JL].*
+      java/util/concurrent/TimeUnit\\.(sleep|timed).*
       java/util/concurrent/locks/\\w+\\.(awaitNanos|awaitUntil|parkNanos|parkUntil).*
       java/util/concurrent/(?!TimeUnit).*JLjava/util/concurrent/TimeUnit;\\).*
       """),
@@ -26,6 +27,7 @@ enum Doors {
       java/lang/Math\\.random.*
       java/util/(Random|SplittableRandom)\\.<init>\\(\\).*
       java/util/concurrent/ThreadLocalRandom\\..*
+      java/util/random/RandomGenerator[\\w$]*\\.(getDefault|of\\(|create\\(\\)).*
       java/security/SecureRandom\\..*
       java/util/UUID\\.randomUUID.*
       java/util/Collections\\.shuffle\\(Ljava/util/List;\\).*
@@ -46,6 +48,8 @@ enum Doors {
       java/nio/file/Path\\.toRealPath.*
       java/nio/channels/\\w*FileChannel\\.open.*
       java/io/(File(In|Out|Read|Writ)\\w+|RandomAccessFile)\\..*
+      java/(io/Print\\w+|util/(Formatter|zip/ZipFile|jar/JarFile))\\.<init>\\(Ljava/(lang/String|io/File);.*
+      java/util/Scanner\\.<init>\\(Ljava/(io/File|nio/file/Path);.*
       java/io/File\\.(?!<init>|get|to).*
       """),
   NET(

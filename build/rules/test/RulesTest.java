@@ -115,6 +115,24 @@ final class RulesTest {
   }
 
   @Test
+  void lessCommonWaysPastTheDoors() throws IOException {
+    compile(
+        """
+        class A {
+          void f(Thread thread) throws Exception {
+            java.util.concurrent.TimeUnit.SECONDS.sleep(1);
+            thread.join(java.time.Duration.ZERO);
+            java.time.InstantSource.system();
+            java.util.random.RandomGenerator.getDefault();
+            new java.io.PrintWriter("file");
+            new java.util.Scanner(java.nio.file.Path.of("file"));
+          }
+        }
+        """);
+    assertThat(check()).hasSize(6).allMatch(each -> each.contains("bypassing the door"));
+  }
+
+  @Test
   void whatNeedsNoDoor() throws IOException {
     compile(
         """
