@@ -667,6 +667,15 @@ final class ExcusesTest {
   }
 
   @Test
+  void aQueueCountsNoMoreOffsetsThanCanBeGone() {
+    TopicAudit jobs = newHistory().without(0);
+    QueueAudit.checkCount(jobs, 0, 1);
+
+    assertThatThrownBy(() -> QueueAudit.checkCount(jobs, 0, 2))
+        .hasMessageContaining("only 1 can be gone");
+  }
+
+  @Test
   void aJobThatWasAcceptedAfterTheTimeOfARestoreComesAgain() {
     SmallHistory history = newHistory();
     QueueAudit queue = new QueueAudit(history.ledger);

@@ -251,6 +251,22 @@ public final class QueueAudit {
     return waiting.stream().filter(each -> !finished.containsKey(each)).toList();
   }
 
+  /// A count that is too high would excuse any job that is gone.
+  ///
+  /// @param jobs read after the count
+  public static void checkCount(TopicAudit jobs, int partition, long count) {
+    long kept =
+        jobs.present.stream()
+            .filter(each -> each.partition == partition && jobs.excuse(each).isEmpty())
+            .count();
+    long others = jobs.contents.ends().get(partition) - kept;
+    Checks.require(
+        count <= others,
+        () ->
+            "the queue counts %d skipped offsets in partition %d, but only %d can be gone"
+                .formatted(count, partition, others));
+  }
+
   private void excuse(Entry job, Excuse excuse) {
     ledger.excuses().count(NAME, job.id, excuse);
     finished.putIfAbsent(job, ledger.nanos());

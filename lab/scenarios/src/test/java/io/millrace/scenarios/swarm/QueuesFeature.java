@@ -241,6 +241,7 @@ final class QueuesFeature implements Feature {
           (jobs, counts) -> audit.settleLetters(jobs, letters(), counts));
       world.count("dead letters");
     }
+    checkCounts();
     Map<Integer, Long> starts = new TreeMap<>();
     world
         .ask("read the start offsets", client -> client.admin().queues().offsets(GROUP))
@@ -273,6 +274,14 @@ final class QueuesFeature implements Feature {
     } catch (AssertionError e) {
       throw new AssertionError(
           "%s; %s waits".formatted(e.getMessage(), waiting.stream().limit(3).toList()), e);
+    }
+  }
+
+  private void checkCounts() {
+    Map<Integer, Long> counts = new TreeMap<>(skippedCounts());
+    if (counts.values().stream().anyMatch(count -> count > 0)) {
+      TopicAudit jobs = TopicReader.read(world, world.site(), TOPIC);
+      counts.forEach((partition, count) -> QueueAudit.checkCount(jobs, partition, count));
     }
   }
 
