@@ -1,5 +1,6 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.ops.cluster.VoterSilence;
 import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.DescribeQuorumResponse.ReplicaState;
 import java.util.Collections;
@@ -42,10 +43,7 @@ record QuorumReport(
   }
 
   private static String contact(ReplicaState replica, DescribeQuorumResponse.PartitionData log) {
-    // A dead node has no lag while the metadata are quiet. The times are those of the leader.
-    long silenceMs =
-        log.currentVoters().stream().mapToLong(ReplicaState::lastFetchTimestamp).max().orElse(0)
-            - replica.lastFetchTimestamp();
+    long silenceMs = VoterSilence.millis(log, replica);
     if (replica.lastFetchTimestamp() >= 0 && silenceMs > MAX_SILENCE_MS) {
       return "NO CONTACT for " + silenceMs / 1000 + " s";
     }

@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import io.millrace.client.admin.DeletedTopic;
 import io.millrace.ops.cluster.ClusterOperations;
+import io.millrace.ops.cluster.VoterSilence;
 import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.ErrorCode;
@@ -181,13 +182,8 @@ final class Remove extends AdminCommand {
       return true;
     }
     DescribeQuorumResponse.PartitionData quorum = quorum(client);
-    long leaderNow =
-        quorum.currentVoters().stream()
-            .mapToLong(each -> each.lastFetchTimestamp())
-            .max()
-            .orElse(0);
     return replica(quorum.observers())
-        .filter(each -> leaderNow - each.lastFetchTimestamp() < SILENCE_MS)
+        .filter(each -> VoterSilence.millis(quorum, each) < SILENCE_MS)
         .isPresent();
   }
 

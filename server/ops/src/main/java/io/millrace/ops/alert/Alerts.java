@@ -6,6 +6,7 @@ import io.millrace.ops.check.ClusterFacts;
 import io.millrace.ops.check.Survey;
 import io.millrace.ops.cluster.ClusterActivity;
 import io.millrace.ops.cluster.Seen;
+import io.millrace.ops.cluster.VoterSilence;
 import io.millrace.protocol.message.DescribeActivityResponse.GroupActivity;
 import io.millrace.protocol.message.DescribeActivityResponse.ListenerCertificate;
 import io.millrace.protocol.message.DescribeActivityResponse.TopicActivity;
@@ -38,7 +39,6 @@ public final class Alerts {
   private static final Duration MAX_MIRRORED_OFFSETS_AGE = Duration.ofMinutes(5);
   private static final Duration MAX_TRANSACTION_AGE = Duration.ofMinutes(15);
   private static final Duration MIN_CERTIFICATE_LIFE = Duration.ofDays(14);
-  private static final Duration MAX_VOTER_SILENCE = Duration.ofSeconds(30);
 
   /// What a subject is.
   public enum Kind {
@@ -124,14 +124,8 @@ public final class Alerts {
       fire(Alert.NO_ACTIVE_CONTROLLER, Kind.CLUSTER, "", "no voter answers as the leader");
       return;
     }
-    var voters = quorum.get().currentVoters();
-    // The times are those of the leader's clock.
-    long newestMs = voters.stream().mapToLong(each -> each.lastFetchTimestamp()).max().orElse(0);
-    for (var voter : voters) {
-      int id = voter.replicaId();
-      if (id != quorum.get().leaderId()
-          && newestMs - voter.lastFetchTimestamp() > MAX_VOTER_SILENCE.toMillis()
-          && !facts.cluster().downBrokers().contains(id)) {
+    for (int id : VoterSilence.downIn(quorum.get())) {
+      if (!facts.cluster().downBrokers().contains(id)) {
         fire(Alert.NODE_DOWN, Kind.CLUSTER, id, "Voter " + id + " does not follow the controller");
       }
     }

@@ -10,6 +10,7 @@ import io.millrace.ops.check.ClusterFacts.Topic;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.ops.cluster.Pending;
 import io.millrace.ops.cluster.Seen;
+import io.millrace.ops.cluster.VoterSilence;
 import io.millrace.protocol.message.DescribeClusterResponse;
 import io.millrace.protocol.message.DescribeConfigsResponse;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
@@ -111,6 +112,10 @@ public final class Survey {
   private int voters() throws IOException {
     var log = cluster.quorum(TIMEOUT).topics().getFirst().partitions().getFirst();
     require(log.errorCode());
+    List<Integer> down = VoterSilence.downIn(log);
+    if (!down.isEmpty()) {
+      throw new IOException("voters " + down + " do not follow the controller");
+    }
     return log.currentVoters().size();
   }
 
