@@ -24,13 +24,15 @@ import org.slf4j.LoggerFactory;
 /// A [ControllerChannel] to the leader of the metadata quorum. Requests to this node itself stay
 /// in-process.
 public final class QuorumChannel implements ControllerChannel {
-  /// The requests that a node needs for its own work. It sends one of each at a time.
+  /// The requests that a node needs for its own work. The question for the committed offset is
+  /// among them because it is brief, and has no time for a handshake.
   public static final Set<ApiKey> URGENT =
       Set.of(
           ApiKey.BROKER_HEARTBEAT,
           ApiKey.BROKER_REGISTRATION,
           ApiKey.CONTROLLER_REGISTRATION,
           ApiKey.ALTER_PARTITION,
+          ApiKey.FOLLOW_METADATA,
           ApiKey.ASSIGN_REPLICAS_TO_DIRS,
           ApiKey.ALLOCATE_PRODUCER_IDS);
 
