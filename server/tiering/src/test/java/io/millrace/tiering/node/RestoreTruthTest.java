@@ -73,6 +73,7 @@ final class RestoreTruthTest {
       pass(site, 10);
       site.run(client -> client.admin().topics().purge("plain"));
       assertThat(site.restore(archive, -1, "plain").topics()).isOne();
+      pass(site, 1); // Another broker may still show the purged topic to a new client.
       site.write("plain", 10, 15);
       down.restart();
       site.await(site.cluster::isWhole);
