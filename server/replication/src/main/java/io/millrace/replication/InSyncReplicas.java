@@ -256,6 +256,17 @@ final class InSyncReplicas {
     return Optional.of(proposal);
   }
 
+  /// Whether a replica with all records is out of sync because it has some below `leaderStart` too.
+  boolean awaitsDeletion(long leaderStart, long leaderEnd) {
+    return !isComplete()
+        && followers.values().stream()
+            .anyMatch(
+                each ->
+                    !mayBeInSync(each.brokerId)
+                        && each.endOffset() == leaderEnd
+                        && each.startOffset() < leaderStart);
+  }
+
   /// A replica may replace this leader as soon as it is in sync, as in a drain. While nothing is
   /// committed, the high watermark can be far behind the records acknowledged with `acks=1`.
   private boolean isNearEnd(FollowerProgress follower, long leaderEnd, long now) {

@@ -74,6 +74,7 @@ public final class LedPartition implements HostedPartition {
   private volatile int isrSize;
   private volatile boolean closed;
   private volatile boolean isDeposed;
+  private volatile long startRepeatedNanos;
 
   /// The log end offset while the partition needs no reviews, else -1. Written under the lock.
   private volatile long quietEnd = -1;
@@ -526,10 +527,32 @@ public final class LedPartition implements HostedPartition {
     advance();
   }
 
+  /// A follower ignores this log's start while the topic is tiered. If tiering ends and no record
+  /// comes, it would never hear of that start again, and could not join the ISR.
+  private void repeatStartIfAwaited() {
+    lock.lock();
+    try {
+      if (!inSync.awaitsDeletion(log.logStartOffset(), log.logEndOffset())
+          || log.remote() != null) {
+        return;
+      }
+      startRepeatedNanos = clock.nanos();
+    } finally {
+      lock.unlock();
+    }
+    watchers.notifyWatchers();
+  }
+
+  /// Changes when followers have to be told the log start offset again.
+  long startRepeatedNanos() {
+    return startRepeatedNanos;
+  }
+
   /// The regular review. Returns false if the passing of time cannot change its outcome. The
   /// partition then asks for the next one itself.
   boolean reviewAgain() {
     reviewReplicas();
+    repeatStartIfAwaited();
     lock.lock();
     try {
       long end = log.logEndOffset();

@@ -37,6 +37,8 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
   private @Nullable HostedPartition partition;
   private FetchPosition position;
   private FetchedPartition.Offsets told = FetchedPartition.Offsets.UNKNOWN;
+
+  private long startRepeatedNanos;
   private boolean removed;
 
   /// Whether the leader has yet to learn that the fetching replica has reached `position`.
@@ -402,6 +404,12 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
       int maxBytes,
       boolean atLeastOneBatch)
       throws IOException {
+    if (session.reader().isReplica()
+        && current instanceof LedPartition led
+        && led.startRepeatedNanos() != startRepeatedNanos) {
+      startRepeatedNanos = led.startRepeatedNanos();
+      forgetSentOffsets();
+    }
     FetchedPartition.Offsets offsets =
         (idle == null ? told : idle.offsets()).refreshed(current, session.reader().isReplica());
     if (divergence.isPresent() && divergence.get().endOffset() < 0) {

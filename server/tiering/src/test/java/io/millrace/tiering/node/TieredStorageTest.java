@@ -614,6 +614,34 @@ final class TieredStorageTest {
   }
 
   @Test
+  void aFollowerWithOlderRecordsRejoinsAnIdlePartitionThatIsNoLongerTiered() {
+    try (StoreCluster site = withColdTopic(3, 20)) {
+      site.set("cold", "local.retention.bytes", "-2");
+      site.write("cold", 20, 80);
+      site.await(() -> site.archive("cold").end() == 80);
+      SimulatedCluster.Node leader = site.leader("cold");
+      SimulatedCluster.Node follower = site.cluster.node(1 + leader.id() % 3);
+      site.simulation.run(
+          leader.host(),
+          "local retention",
+          () -> site.log(leader, "cold").followLogStartOffset(50));
+      site.write("cold", 80, 81);
+      site.pass(Duration.ofSeconds(5));
+      site.set("cold", "remote.storage.enable", "false", "remote.log.delete.on.disable", "true");
+      site.await(() -> !site.archive("cold").isTiered());
+      site.pass(Duration.ofSeconds(5));
+
+      follower.host().disk().faults().hang(Path.of("/"));
+      site.set("cold", "retention.ms", "-1"); // The broker writes its stamp, and notices the hang.
+      site.await(() -> !site.cluster.isWhole());
+      follower.host().disk().faults().heal();
+
+      site.await(site.cluster::isWhole);
+      assertThat(site.log(follower, "cold").logStartOffset()).isEqualTo(50);
+    }
+  }
+
+  @Test
   void aNodeWithAnotherAddressUploadsNothing() {
     try (StoreCluster site = withColdTopic(3, 5)) {
       site.cluster.set("remote.storage.url", "s3://other");
