@@ -88,6 +88,9 @@ final class QueueCommandsTest {
     typed("produce late").input("4").good();
     assertThat(typed("consume late --queue late").good()).isEqualTo("4\n");
     typed("group seek late --topics late --to start --yes").good();
+    assertThat(broker.client().admin().queues().status("late").values())
+        .singleElement()
+        .satisfies(status -> assertThat(status.lag()).isEqualTo(4));
     assertThat(typed("consume late --queue late -n 3").good()).isEqualTo("1\n2\n3\n");
     assertThat(typed("group export late").good()).isEqualTo("late\t0\t3\n");
     assertThat(typed("group list --type share -o jsonl").good())

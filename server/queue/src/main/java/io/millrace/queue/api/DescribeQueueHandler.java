@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 /// A share partition that is not in use is loaded only if its log has lost unfinished records.
 record DescribeQueueHandler(SharePartitions partitions, ShareStateClient states)
     implements ApiHandler<DescribeQueueRequest> {
-  /// How long a response waits for share coordinators. Clients wait 5 s.
+  /// How long each of two steps waits for share coordinators. Clients wait 5 s.
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   @Override
@@ -72,6 +72,7 @@ record DescribeQueueHandler(SharePartitions partitions, ShareStateClient states)
 
   private ApiMessage describe(Map<SharePartitionKey, ErrorCode> errors)
       throws InterruptedException {
+    checkLoaded(errors);
     Deadline deadline = partitions.services().host().clock().deadlineIn(LIMIT);
     Map<SharePartitionKey, StateResult> unused =
         states.run(
@@ -88,6 +89,18 @@ record DescribeQueueHandler(SharePartitions partitions, ShareStateClient states)
     return DescribeQueueResponse.builder().partitions(described).build();
   }
 
+  /// A partition learns only with its next write that an operator has moved the group's offsets.
+  private void checkLoaded(Map<SharePartitionKey, ErrorCode> errors) throws InterruptedException {
+    Map<SharePartition, Long> rounds = new LinkedHashMap<>();
+    errors.forEach(
+        (key, error) ->
+            partitions
+                .find(key)
+                .filter(each -> error == ErrorCode.NONE && each.problem() == null)
+                .ifPresent(each -> rounds.put(each, each.beginCheckForStatus())));
+    await(rounds, partitions.services().host().clock().deadlineIn(LIMIT));
+  }
+
   private void loadOvertaken(Map<SharePartitionKey, StateResult> summaries, Deadline deadline)
       throws InterruptedException {
     Map<SharePartition, Long> rounds = new LinkedHashMap<>();
@@ -98,8 +111,13 @@ record DescribeQueueHandler(SharePartitions partitions, ShareStateClient states)
             rounds.put(partition, partition.beginCheck());
           }
         });
+    await(rounds, deadline);
+  }
+
+  private static void await(Map<SharePartition, Long> rounds, Deadline deadline)
+      throws InterruptedException {
     for (Map.Entry<SharePartition, Long> each : rounds.entrySet()) {
-      // After a failure the partition is described as not loaded.
+      // A partition that fails to load, or whose state was replaced, is described as not loaded.
       var _ = each.getKey().awaitStored(each.getValue(), deadline);
     }
   }

@@ -177,6 +177,11 @@ public final class SharePartition {
   /// the returned round is stored, because it may follow a reset of the group's offsets.
   public long beginCheck() {
     touch();
+    return beginCheckForStatus();
+  }
+
+  /// Like [#beginCheck], but does not count as a use of the partition.
+  public long beginCheckForStatus() {
     return core.requestRound();
   }
 
