@@ -135,6 +135,15 @@ final class ExcusesTest {
               lostMarker("topic", LOST, false, history -> history.without(500).settle()),
               lostMarker("topic", "was aborted", true, history -> history.without().settle()),
               lostMarker(
+                  "group",
+                  "was aborted",
+                  true,
+                  history -> {
+                    GroupAudit groups = new GroupAudit(history.ledger);
+                    groups.onProcessed("g", history.at(500).id);
+                    groups.check(Map.of(), Span.open(0, 0));
+                  }),
+              lostMarker(
                   "mirror",
                   "was aborted",
                   true,

@@ -1,5 +1,6 @@
 package io.millrace.scenarios.oracle;
 
+import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.OffsetRange;
 import java.util.ArrayList;
@@ -30,6 +31,9 @@ public final class GroupAudit {
 
   /// The offsets at each audit, by its time.
   private final TreeMap<Long, Map<Position, Long>> audited = new TreeMap<>();
+
+  /// The records that were processed since the last audit.
+  private final Set<Integer> unchecked = new TreeSet<>();
 
   private final List<Commit> commits = new ArrayList<>();
   private RestoreNotes notes = RestoreNotes.NONE;
@@ -71,7 +75,16 @@ public final class GroupAudit {
     this.ledger = ledger;
   }
 
+  public void onProcessed(String group, StoredRecord<?, ?> record) {
+    Entry entry = ledger.entry(Entry.idOf(record));
+    if (entry.topic != null) {
+      entry.topic.noteSeen(entry, record.offset());
+    }
+    onProcessed(group, entry.id);
+  }
+
   public void onProcessed(String group, int id) {
+    unchecked.add(id);
     processed.computeIfAbsent(group, _ -> new HashMap<>()).putIfAbsent(id, ledger.nanos());
     everProcessed.computeIfAbsent(group, _ -> new TreeSet<>()).add(id);
   }
@@ -98,6 +111,7 @@ public final class GroupAudit {
   ///
   /// @param next the offsets that the coordinator's log has not reached yet
   public void check(Map<Position, Long> offsets, Span next) {
+    checkNoneAborted();
     offsets.forEach(this::checkProcessed);
     Map<Position, Long> before = audited.isEmpty() ? Map.of() : audited.lastEntry().getValue();
     // An undelete and a restore write the offsets of their topics again.
@@ -122,6 +136,23 @@ public final class GroupAudit {
     audited.put(ledger.nanos(), offsets);
     notes = RestoreNotes.NONE;
     recent = next;
+  }
+
+  /// Runs at an audit, because a loss may be reported after the delivery that it explains.
+  private void checkNoneAborted() {
+    for (int id : unchecked) {
+      Entry entry = ledger.entry(id);
+      if (entry.isAborted && entry.topic != null) {
+        ledger
+            .excuses()
+            .require(
+                NAME,
+                id,
+                entry.topic.lostMarker(entry),
+                () -> entry + " was aborted, but a group has processed it");
+      }
+    }
+    unchecked.clear();
   }
 
   /// Like [#check], after a restart without members. It must change no offset at all.
@@ -349,6 +380,7 @@ public final class GroupAudit {
 
   /// The results of later work are lost with the cluster.
   public void onRewind(Rewind rewind) {
+    checkNoneAborted();
     processed.values().forEach(own -> own.values().removeIf(nanos -> nanos > rewind.latestNanos()));
     audited.tailMap(rewind.nanos()).clear();
     commits.stream()

@@ -13,7 +13,6 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.OffsetCommitRequest;
 import io.millrace.protocol.message.OffsetCommitResponse;
 import io.millrace.scenarios.mirror.MirrorSite;
-import io.millrace.scenarios.oracle.Entry;
 import io.millrace.scenarios.oracle.GroupAudit;
 import io.millrace.scenarios.oracle.GroupAudit.Position;
 import io.millrace.scenarios.oracle.Rewind;
@@ -64,7 +63,7 @@ final class GroupsFeature implements Feature {
                   .topic(TOPIC)
                   .consume(group)
                   .sessionTimeout(Duration.ofSeconds(6))
-                  .start(record -> audit.onProcessed(group, Entry.idOf(record)))) {
+                  .start(record -> audit.onProcessed(group, record))) {
         while (!stopped.getAsBoolean()
             && world.nanos() < endNanos
             && subscription.failure() == null) {
