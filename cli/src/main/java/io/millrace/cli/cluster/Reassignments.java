@@ -3,6 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.Placement;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,6 +29,8 @@ final class Reassignments {
   /// that a reassignment has completed, and it must not be requested again.
   private final Map<TopicPartition, Integer> ordered = new HashMap<>();
 
+  private Map<TopicPartition, List<Integer>> adding = Map.of();
+
   /// The new replicas of a partition; empty to cancel the reassignment.
   record Target(TopicPartition partition, List<Integer> replicas) {}
 
@@ -43,8 +46,14 @@ final class Reassignments {
     ordered.replaceAll((_, polls) -> polls - 1);
     ordered.values().removeIf(polls -> polls == 0);
     Set<TopicPartition> moving = new HashSet<>(ordered.keySet());
-    moving.addAll(client.reassignments().keySet());
+    adding = client.reassignments();
+    moving.addAll(adding.keySet());
     return moving;
+  }
+
+  /// The replicas that were being added at the last [#inProgress].
+  Map<TopicPartition, List<Integer>> adding() {
+    return adding;
   }
 
   /// Cancels the reassignments that would add replicas to a broker.
@@ -53,8 +62,8 @@ final class Reassignments {
     client
         .reassignments()
         .forEach(
-            (partition, adding) -> {
-              if (adding.contains(broker)) {
+            (partition, added) -> {
+              if (added.contains(broker)) {
                 cancelled.put(partition, List.of());
               }
             });
@@ -67,7 +76,14 @@ final class Reassignments {
       ordered.put(target.partition(), POLLS);
       replicas.put(target.partition(), target.replicas());
     }
-    client.reassign(replicas, changesFactor, Placement.FREE);
+    try {
+      client.reassign(replicas, changesFactor, Placement.FREE);
+    } catch (ClusterOperations.RefusedException e) {
+      // The next plan leaves out a topic that was deleted meanwhile.
+      if (e.error() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+        throw e;
+      }
+    }
   }
 
   /// Waits until it is time for the next look.

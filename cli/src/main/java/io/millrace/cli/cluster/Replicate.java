@@ -62,7 +62,9 @@ final class Replicate extends AdminCommand {
           "only %d brokers run, which is too few for %d replicas".formatted(running, factor));
     }
     Set<TopicPartition> inProgress = reassignments.inProgress();
-    ReplicatePlan plan = new ReplicatePlan(factor, cluster.brokers(), client.topics(), inProgress);
+    ReplicatePlan plan =
+        new ReplicatePlan(
+            factor, cluster.brokers(), client.topics(), inProgress, reassignments.adding());
     if (plan.lacking() > 0 && plan.needsMoreBrokers()) {
       throw new IOException(
           "only %d running brokers are not draining, which is too few for %d replicas: add a broker, or cancel the drain"

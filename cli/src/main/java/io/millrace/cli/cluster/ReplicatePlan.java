@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -20,6 +21,7 @@ final class ReplicatePlan {
   private final long staying;
   private final Successors successors;
   private final Set<TopicPartition> inProgress;
+  private final Map<TopicPartition, List<Integer>> adding;
   private final List<Target> targets = new ArrayList<>();
   private final Set<Integer> running = new HashSet<>();
   private final SortedSet<Integer> missing = new TreeSet<>();
@@ -29,11 +31,14 @@ final class ReplicatePlan {
 
   /// @param factor how many replicas each partition is to have at least
   /// @param inProgress partitions that are being reassigned, which are left alone
+  /// @param adding the replicas that these gain, which may only replace others
   ReplicatePlan(
       int factor,
       Collection<DescribeClusterBroker> brokers,
       List<DescribeTopicPartitionsResponseTopic> topics,
-      Set<TopicPartition> inProgress) {
+      Set<TopicPartition> inProgress,
+      Map<TopicPartition, List<Integer>> adding) {
+    this.adding = adding;
     this.factor = factor;
     this.staying = brokers.stream().filter(Successors::takesReplicas).count();
     this.inProgress = inProgress;
@@ -49,7 +54,8 @@ final class ReplicatePlan {
   private void plan(String topic, DescribeTopicPartitionsResponsePartition partition) {
     TopicPartition name = new TopicPartition(topic, partition.partitionIndex());
     List<Integer> replicas = new ArrayList<>(partition.replicaNodes());
-    if (replicas.size() >= factor && partition.isrNodes().size() >= factor) {
+    int settled = replicas.size() - adding.getOrDefault(name, List.of()).size();
+    if (settled >= factor && partition.isrNodes().size() >= factor) {
       return;
     }
     lacking++;

@@ -9,6 +9,7 @@ import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopi
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -106,7 +107,8 @@ final class PlacementPlansTest {
             2,
             brokers,
             List.of(topic(List.of(1), List.of(1), List.of(1), List.of(1, 2))),
-            Set.of(new TopicPartition("orders", 1)));
+            Set.of(new TopicPartition("orders", 1)),
+            Map.of());
 
     assertThat(plan.lacking()).as("one is on its way").isEqualTo(3);
     assertThat(plan.targets())
@@ -120,12 +122,26 @@ final class PlacementPlansTest {
     brokers.add(broker(1, null).build());
     brokers.add(broker(2, null).mode(BrokerMode.DRAINING.id()).build());
 
-    ReplicatePlan done = new ReplicatePlan(2, brokers, List.of(topic(List.of(1, 2))), Set.of());
-    ReplicatePlan open = new ReplicatePlan(2, brokers, List.of(topic(List.of(1))), Set.of());
+    ReplicatePlan done =
+        new ReplicatePlan(2, brokers, List.of(topic(List.of(1, 2))), Set.of(), Map.of());
+    ReplicatePlan open =
+        new ReplicatePlan(2, brokers, List.of(topic(List.of(1))), Set.of(), Map.of());
 
     assertThat(done.lacking()).isZero();
     assertThat(done.needsMoreBrokers()).isFalse();
     assertThat(open.needsMoreBrokers()).isTrue();
+  }
+
+  @Test
+  void aPartitionThatMovesHasItsOldAndNewReplicasOnlyForAWhile() {
+    List.of(1, 2).forEach(id -> brokers.add(broker(id, null).build()));
+
+    ReplicatePlan plan =
+        new ReplicatePlan(
+            2, brokers, List.of(topic(List.of(1, 2))), Set.of(FIRST), Map.of(FIRST, List.of(2)));
+
+    assertThat(plan.lacking()).isOne();
+    assertThat(plan.isStuck()).isFalse();
   }
 
   @Test
@@ -142,7 +158,8 @@ final class PlacementPlansTest {
                 .build()));
 
     for (Set<TopicPartition> inProgress : List.of(Set.<TopicPartition>of(), Set.of(FIRST))) {
-      ReplicatePlan plan = new ReplicatePlan(2, brokers, List.of(lacking.build()), inProgress);
+      ReplicatePlan plan =
+          new ReplicatePlan(2, brokers, List.of(lacking.build()), inProgress, Map.of());
 
       assertThat(plan.targets()).isEmpty();
       assertThat(plan.missing()).containsExactly(2);
