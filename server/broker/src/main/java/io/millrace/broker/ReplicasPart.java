@@ -18,6 +18,7 @@ import io.millrace.broker.replicas.ReplicaHook;
 import io.millrace.broker.replicas.ReplicaMoves;
 import io.millrace.broker.replicas.ReplicaRoles;
 import io.millrace.broker.replicas.Replication;
+import io.millrace.broker.replicas.TombstoneHolds;
 import io.millrace.broker.replicas.UnopenedReview;
 import io.millrace.cluster.Node;
 import io.millrace.cluster.Part;
@@ -59,6 +60,8 @@ final class ReplicasPart implements Part {
 
   private final UnopenedReview unopened;
   private final ImageListener checks;
+  private final TombstoneHolds tombstones;
+  private final ImageListener tombstoneImages;
   private final ControllerIsrChanges isrChanges;
   private final Replication replication;
   private final DirectoryAssignments assignments;
@@ -102,6 +105,9 @@ final class ReplicasPart implements Part {
         new DirectoryAssignments(
             host, node.id(), self::brokerEpoch, controller.channel(), node.directories());
     moves = new ReplicaMoves(host, node.id(), metadata, node.directories(), assignments);
+    tombstones = new TombstoneHolds(host, node.id(), node.directories(), peers);
+    tombstoneImages = base.onceCurrent(tombstones);
+    hooks.replicas().add(tombstones);
     LocalPartitions local =
         new LocalPartitions(
             new ReplicaRoles(
@@ -184,12 +190,14 @@ final class ReplicasPart implements Part {
     moves.start();
     replication.start();
     unopened.start();
+    tombstones.start();
     deposedReview.start(DeposedLeaders.INTERVAL, deposed::runRound);
   }
 
   @Override
   public void onImage(ImageDelta delta) {
     hooks.replicas().forEach(ReplicaHook::beforeImage);
+    tombstoneImages.onImage(delta);
     placement.onImage(delta);
     checks.onImage(delta);
     metrics.onImage(delta);
@@ -220,6 +228,7 @@ final class ReplicasPart implements Part {
   @Override
   public void close() throws IOException {
     unopened.close();
+    tombstones.close();
     deposedReview.close();
     partitions.led().forEach(LedPartition::close);
     sessions.closeAll();

@@ -23,7 +23,6 @@ import io.millrace.storage.directory.LogOpenings;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.health.LogDirectoryHangsException;
-import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
 import java.io.IOException;
@@ -588,17 +587,6 @@ public final class LocalPartitions implements ImageListener {
 
   private void attach(PartitionLog log) {
     storage.hooks().forEach(hook -> hook.attach(log));
-    // A replica that is away would keep the values of the keys that are deleted meanwhile.
-    log.reshaping()
-        .holds()
-        .put("replicas", () -> areAllInSync(log.partition()) ? CompactionHolds.NONE : 0);
-  }
-
-  private boolean areAllInSync(TopicPartition name) {
-    return image
-        .partition(name)
-        .filter(each -> each.isr().size() == each.replicas().size())
-        .isPresent();
   }
 
   /// The replicas that Kafka's reassignment tool throttles: the sources as leaders, the targets as

@@ -26,6 +26,7 @@ final class AgeScan {
   private final long lastOffset;
   private long firstRecordMs = SegmentAges.NEVER;
   private long horizonMs = SegmentAges.NEVER;
+  private long horizonOffset = -1;
   private long keptOffset = -1;
   private int stepEnd;
   private boolean isStepDone;
@@ -72,7 +73,7 @@ final class AgeScan {
     } finally {
       segment.file().release();
     }
-    return new SegmentAges(firstRecordMs, horizonMs, keptOffset);
+    return new SegmentAges(firstRecordMs, horizonMs, horizonOffset, keptOffset);
   }
 
   private boolean add(ByteBuffer window, int at, int position, int size) throws IOException {
@@ -91,6 +92,7 @@ final class AgeScan {
     long horizon = BatchHeader.baseTimestamp(window, at);
     if (hasDeleteHorizon(window, at) && horizon < horizonMs && hasTombstone(position)) {
       horizonMs = horizon;
+      horizonOffset = BatchHeader.lastOffset(window, at);
     }
     return true;
   }

@@ -322,7 +322,7 @@ final class Compaction {
     return skipped == null
         && batch.hasDeleteHorizon()
         && nowMs >= batch.baseTimestamp()
-        && batch.lastOffset() < log.reshaping().holds().tombstonesFrom();
+        && log.reshaping().holds().requestPurge(batch.lastOffset());
   }
 
   /// Returns the retained part of a data batch; null if nothing is retained.

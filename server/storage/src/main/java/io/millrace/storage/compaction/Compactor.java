@@ -178,6 +178,9 @@ public final class Compactor {
     int revision = log.reshaping().revision();
     long from = log.reshaping().compactedTo();
     try {
+      if (log.reshaping().times().update(from, nowMs, deleteRetentionMs(log))) {
+        log.reshaping().writeTimes();
+      }
       Segment active = log.view().segments().active();
       if (DirtyPart.isWorthRolling(log, from)
           || LogRetention.isLagging(active, log.config(), nowMs)) {
@@ -235,6 +238,10 @@ public final class Compactor {
       throws IOException, InterruptedException {
     PartitionLog log = dirty.log();
     Compaction.Result result = Compaction.run(dirty, hash, current.keyBytes(), clock, pace);
+    if (result.compactedTo() > dirty.from()) {
+      log.reshaping().times().add(dirty.from(), clock.wallMs(), deleteRetentionMs(log));
+      log.reshaping().writeTimes();
+    }
     log.reshaping().noteCompacted(result.compactedTo(), dirty.revision());
     LOG.debug(
         "compacted {} up to offset {}: {} bytes instead of {}",
@@ -243,6 +250,10 @@ public final class Compactor {
         result.bytesAfter(),
         result.bytesBefore());
     work = work.plus(DirectoryWork.compacted(result.bytesBefore(), result.bytesAfter()));
+  }
+
+  private static long deleteRetentionMs(PartitionLog log) {
+    return log.config().compaction().deleteRetentionMs();
   }
 
   private void readAges(DirtyPart part, Deadline end, Compaction.Pace pace)

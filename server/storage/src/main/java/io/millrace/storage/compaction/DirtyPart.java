@@ -125,7 +125,10 @@ record DirtyPart(
     long held = log.reshaping().holds().tombstonesFrom();
     for (int i = 0; i < clean.size(); i++) {
       SegmentAges ages = AgeScan.known(clean.get(i), lastOffset);
-      if (ages != null && nowMs >= ages.horizonMs() && endOf(i) <= held) {
+      if (ages != null
+          && nowMs >= ages.horizonMs()
+          && endOf(i) <= held
+          && log.reshaping().holds().requestPurge(ages.horizonOffset())) {
         count = i + 1;
       }
       if (isFirst && (ages == null || ages.firstRecordMs() != SegmentAges.NEVER)) {

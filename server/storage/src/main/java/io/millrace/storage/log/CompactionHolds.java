@@ -17,6 +17,12 @@ public final class CompactionHolds {
     /// The offset from which tombstones and transaction markers stay, however old they are.
     long tombstonesFrom();
 
+    /// Returns whether an expired tombstone or marker below that offset may be removed now. A hold
+    /// that does not know returns false, and finds out for the next request.
+    default boolean requestPurge(long offset) {
+      return true;
+    }
+
     /// The offset from which records do not replace earlier ones yet.
     default long recordsFrom() {
       return NONE;
@@ -39,6 +45,12 @@ public final class CompactionHolds {
 
   public long tombstonesFrom() {
     return holds.values().stream().mapToLong(Hold::tombstonesFrom).min().orElse(NONE);
+  }
+
+  /// Returns whether an expired tombstone or marker may be removed now.
+  public boolean requestPurge(long offset) {
+    return offset < tombstonesFrom()
+        && holds.values().stream().allMatch(each -> each.requestPurge(offset));
   }
 
   public long recordsFrom() {

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.DiskFullException;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.checkpoint.CompactedOffset;
+import io.millrace.storage.checkpoint.CompactionTimes;
 import io.millrace.storage.checkpoint.PurgedOffset;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.OffsetRange;
@@ -35,6 +36,7 @@ public final class LogReshaping {
   private final LogDamage damage;
   private final StartSnapshot startSnapshot;
   private final PurgedOffset purged;
+  private final CompactionTimes times;
   private final CompactionHolds holds = new CompactionHolds();
 
   private final ReentrantLock rewriting = new ReentrantLock();
@@ -64,6 +66,7 @@ public final class LogReshaping {
     this.guarded = guarded;
     this.lookUps = lookUps;
     this.purged = new PurgedOffset(home.host().disk(), path);
+    this.times = new CompactionTimes(home.host().disk(), path);
     this.startSnapshot = new StartSnapshot(home, path, guarded);
   }
 
@@ -211,6 +214,20 @@ public final class LogReshaping {
 
   public PurgedOffset purged() {
     return purged;
+  }
+
+  public CompactionTimes times() {
+    return times;
+  }
+
+  /// Writes the [#times], unless the directory may belong to another log by now.
+  public void writeTimes() throws IOException {
+    var _ =
+        guarded.ifOpen(
+            _ -> {
+              times.write();
+              return true;
+            });
   }
 
   /// The offset up to which the log is compacted.

@@ -9,7 +9,8 @@ package io.millrace.storage.segment;
 ///   there is none, -1 if it has no timestamp
 /// @param horizonMs the earliest time at which a tombstone may be removed; [#NEVER] if there is
 ///   none
+/// @param horizonOffset the last offset of the batch with that tombstone
 /// @param keptOffset the offset of the record that was left out; -1 if none was
-public record SegmentAges(long firstRecordMs, long horizonMs, long keptOffset) {
+public record SegmentAges(long firstRecordMs, long horizonMs, long horizonOffset, long keptOffset) {
   public static final long NEVER = Long.MAX_VALUE;
 }

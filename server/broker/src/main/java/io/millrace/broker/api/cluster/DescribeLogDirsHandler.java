@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /// Describes the log directories of this broker: the size of each partition, and the space on the
 /// disk. An offline directory has only the error KAFKA_STORAGE_ERROR. A replica that is being moved
 /// is in two directories, and its copy is marked as the future replica. Millrace-specific fields
-/// carry the losses of a log, the impairment of a directory, and the records that followers have
-/// truncated there.
+/// carry the losses of a log and how far it is compacted, the impairment of a directory, and the
+/// records that followers have truncated there.
 ///
 /// Versions: 1 is the oldest; 2 has tagged fields; 3 adds a top-level error; 4 the total and usable
 /// bytes (KIP-827); 5 whether a directory is cordoned (KIP-1066).
@@ -149,6 +149,9 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
     // Asked twice: a repair may end meanwhile, and the search for losses may find new damage.
     boolean wasUnderRepair = log.home().damages().has(log.partition());
     var described = partition(log).losses(LossReport.of(log).map(LossReport::toText).orElse(""));
+    if (log.config().retention().isCompacting()) {
+      described.settledOffset(log.reshaping().times().settledOffset());
+    }
     return wasUnderRepair || log.home().damages().has(log.partition())
         ? described.underRepair(1)
         : described;
