@@ -59,7 +59,7 @@ public final class SmallFile {
     } catch (DiskFullException e) {
       try {
         disk.delete(temporary); // frees its space
-      } catch (IOException alsoFull) {
+      } catch (DiskFullException alsoFull) {
         e.addSuppressed(alsoFull); // A copy-on-write file system needs space to delete, too.
       }
       throw e;
