@@ -7,7 +7,7 @@ import java.util.List;
 
 /// Finds the voters that are down. Their lag does not show that while the metadata are quiet.
 public final class VoterSilence {
-  public static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private VoterSilence() {}
 
@@ -18,7 +18,7 @@ public final class VoterSilence {
     return newestMs - node.lastFetchTimestamp();
   }
 
-  /// The ids of the voters that have been silent for more than [#LIMIT].
+  /// The ids of the voters that have been silent for more than 30 seconds.
   public static List<Integer> downIn(PartitionData quorum) {
     return quorum.currentVoters().stream()
         .filter(
