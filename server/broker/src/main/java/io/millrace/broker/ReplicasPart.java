@@ -61,7 +61,6 @@ final class ReplicasPart implements Part {
   private final UnopenedReview unopened;
   private final ImageListener checks;
   private final TombstoneHolds tombstones;
-  private final ImageListener tombstoneImages;
   private final ControllerIsrChanges isrChanges;
   private final Replication replication;
   private final DirectoryAssignments assignments;
@@ -105,8 +104,7 @@ final class ReplicasPart implements Part {
         new DirectoryAssignments(
             host, node.id(), self::brokerEpoch, controller.channel(), node.directories());
     moves = new ReplicaMoves(host, node.id(), metadata, node.directories(), assignments);
-    tombstones = new TombstoneHolds(host, node.id(), node.directories(), peers);
-    tombstoneImages = base.onceCurrent(tombstones);
+    tombstones = new TombstoneHolds(host, node.id(), metadata, peers);
     hooks.replicas().add(tombstones);
     LocalPartitions local =
         new LocalPartitions(
@@ -197,7 +195,6 @@ final class ReplicasPart implements Part {
   @Override
   public void onImage(ImageDelta delta) {
     hooks.replicas().forEach(ReplicaHook::beforeImage);
-    tombstoneImages.onImage(delta);
     placement.onImage(delta);
     checks.onImage(delta);
     metrics.onImage(delta);

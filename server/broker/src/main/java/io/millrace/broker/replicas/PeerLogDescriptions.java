@@ -4,7 +4,6 @@ import io.millrace.cluster.peer.PeerConnections;
 import io.millrace.host.Clock;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ApiKey;
-/// Asks another broker about its logs.
 import io.millrace.protocol.message.DescribeLogDirsRequest;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
 import io.millrace.protocol.message.DescribeLogDirsResponse.DescribeLogDirsPartition;
@@ -16,6 +15,7 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// Asks another broker about its logs.
 record PeerLogDescriptions(Clock clock, PeerConnections peers) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLogDescriptions.class);
 

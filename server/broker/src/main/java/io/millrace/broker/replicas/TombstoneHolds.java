@@ -1,21 +1,14 @@
 package io.millrace.broker.replicas;
 
 import io.millrace.cluster.peer.PeerConnections;
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Periodic;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.ImageDelta;
-import io.millrace.metadata.ImageListener;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.Partition;
-/// Keeps the tombstones of a log for the sake of its other replicas.
-///
-/// - A replica that is out of sync would keep the values of the keys that are deleted meanwhile.
-/// - Each replica compacts at its own time. A consumer may read an old value from one, and continue
-///   at another. So `delete.retention.ms` counts from when the last replica has removed the value.
-///
-/// Other brokers are asked only about logs in which an expired tombstone or marker waits.
 import io.millrace.protocol.TopicPartition;
-import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.log.CompactionHolds;
 import io.millrace.storage.log.PartitionLog;
 import java.io.Closeable;
@@ -24,20 +17,32 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-public final class TombstoneHolds implements ReplicaHook, ImageListener, Closeable {
+/// Keeps the tombstones of a log for the sake of its other replicas.
+///
+/// - A replica that is out of sync would keep the values of the keys that are deleted meanwhile.
+/// - Each replica compacts at its own time. A consumer may read an old value from one, and continue
+///   at another. So `delete.retention.ms` counts from when the last replica has removed the value.
+///
+/// Other brokers are asked only about logs in which an expired tombstone or marker waits.
+public final class TombstoneHolds implements ReplicaHook, Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(TombstoneHolds.class);
+  private static final Duration LOG_INTERVAL = Duration.ofHours(1);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final int brokerId;
-  private final LogDirectories directories;
+  private final Clock clock;
+  private final CommittedMetadata metadata;
   private final PeerLogDescriptions peers;
   private final Periodic task;
   private final ConcurrentSkipListMap<TopicPartition, LogHold> waiting =
       new ConcurrentSkipListMap<>();
-  private volatile ClusterImage image = ClusterImage.EMPTY;
+  private Deadline nextLogLine;
   private volatile boolean isClosed;
 
   /// The lowest settled offset of the other replicas. They may change, or be truncated, in the next
@@ -46,6 +51,7 @@ public final class TombstoneHolds implements ReplicaHook, ImageListener, Closeab
 
   private final class LogHold implements CompactionHolds.Hold {
     final PartitionLog log;
+    volatile long wanted;
     volatile Settled others = new Settled(-1, 0);
 
     LogHold(PartitionLog log) {
@@ -54,7 +60,8 @@ public final class TombstoneHolds implements ReplicaHook, ImageListener, Closeab
 
     @Override
     public long tombstonesFrom() {
-      return image
+      return metadata
+              .committed()
               .partition(log.partition())
               .filter(each -> each.isr().size() == each.replicas().size())
               .isPresent()
@@ -64,7 +71,7 @@ public final class TombstoneHolds implements ReplicaHook, ImageListener, Closeab
 
     @Override
     public boolean requestPurge(long offset) {
-      Partition placement = image.partition(log.partition()).orElse(null);
+      Partition placement = metadata.committed().partition(log.partition()).orElse(null);
       if (placement == null || offset >= log.reshaping().times().settledOffset()) {
         return false;
       }
@@ -73,15 +80,18 @@ public final class TombstoneHolds implements ReplicaHook, ImageListener, Closeab
           || (known.partitionEpoch == placement.partitionEpoch() && offset < known.offset)) {
         return true;
       }
+      wanted = offset;
       waiting.put(log.partition(), this);
       return false;
     }
   }
 
   public TombstoneHolds(
-      Host host, int brokerId, LogDirectories directories, PeerConnections peers) {
+      Host host, int brokerId, CommittedMetadata metadata, PeerConnections peers) {
     this.brokerId = brokerId;
-    this.directories = directories;
+    this.clock = host.clock();
+    this.metadata = metadata;
+    this.nextLogLine = clock.deadlineIn(Duration.ZERO);
     this.peers = new PeerLogDescriptions(host.clock(), peers);
     this.task = new Periodic(host, "tombstone-holds");
   }
@@ -92,43 +102,21 @@ public final class TombstoneHolds implements ReplicaHook, ImageListener, Closeab
 
   @Override
   public void attach(PartitionLog log) {
+    log.reshaping().times().watchReplicas(() -> replicas(metadata.committed(), log.partition()));
     log.reshaping().holds().put("replicas", new LogHold(log));
   }
 
-  /// A replica that leaves cannot be asked any more, and may have served old values until now.
-  @Override
-  public void onImage(ImageDelta delta) {
-    for (String topic : delta.changedTopics()) {
-      image
-          .topic(topic)
-          .ifPresent(
-              before ->
-                  before
-                      .partitions()
-                      .forEach(
-                          (index, placement) -> {
-                            TopicPartition name = new TopicPartition(topic, index);
-                            if (hasLostReplica(placement, delta.after().partition(name))) {
-                              directories
-                                  .log(name)
-                                  .ifPresent(log -> log.reshaping().times().restart());
-                            }
-                          }));
-    }
-    image = delta.after();
-  }
-
-  private static boolean hasLostReplica(Partition before, Optional<Partition> after) {
-    return after.filter(now -> !now.replicas().containsAll(before.replicas())).isPresent();
+  private static List<Integer> replicas(ClusterImage image, TopicPartition name) {
+    return image.partition(name).map(Partition::replicas).orElse(List.of());
   }
 
   private void askPeers() throws InterruptedException {
-    ClusterImage asked = image;
+    ClusterImage asked = metadata.committed();
     Map<TopicPartition, LogHold> holds = new TreeMap<>(waiting);
     holds.forEach(waiting::remove);
     Map<Integer, List<TopicPartition>> byBroker = new TreeMap<>();
     for (TopicPartition name : holds.keySet()) {
-      for (int replica : asked.partition(name).map(Partition::replicas).orElse(List.of())) {
+      for (int replica : replicas(asked, name)) {
         byBroker.computeIfAbsent(replica, _ -> new ArrayList<>()).add(name);
       }
     }
@@ -141,7 +129,11 @@ public final class TombstoneHolds implements ReplicaHook, ImageListener, Closeab
       var described = peers.ask(each.getKey(), each.getValue());
       for (TopicPartition name : each.getValue()) {
         var log = described.get(name);
-        lowest.merge(name, log == null ? 0 : log.settledOffset(), Math::min);
+        long offset = log == null ? -1 : log.settledOffset();
+        lowest.merge(name, offset, Math::min);
+        if (offset <= Objects.requireNonNull(holds.get(name)).wanted) {
+          logWait(name, each.getKey(), offset);
+        }
       }
     }
     holds.forEach(
@@ -153,6 +145,19 @@ public final class TombstoneHolds implements ReplicaHook, ImageListener, Closeab
                         hold.others =
                             new Settled(
                                 placement.partitionEpoch(), lowest.getOrDefault(name, 0L))));
+  }
+
+  private void logWait(TopicPartition name, int broker, long offset) {
+    if (clock.isPast(nextLogLine)) {
+      nextLogLine = clock.deadlineIn(LOG_INTERVAL);
+      LOG.info(
+          "Expired tombstones of {} wait for broker {}, {}",
+          name,
+          broker,
+          offset < 0
+              ? "which does not tell how far it has compacted. It needs this version, and this broker needs DESCRIBE on the cluster"
+              : "which has compacted later or not yet. max.compaction.lag.ms limits that");
+    }
   }
 
   @Override

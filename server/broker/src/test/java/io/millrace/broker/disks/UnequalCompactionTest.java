@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.broker.fixture.SimulatedCluster;
-/// The first replica is below its dirty ratio, and still has the value of a deleted key. A new one
-/// compacts all that it has copied. A consumer that moves to it must find the tombstone.
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.internal.access.Machinery;
 import io.millrace.ops.cluster.ClusterOperations;
@@ -22,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/// The first replica is below its dirty ratio, and still has the value of a deleted key. A new one
+/// compacts all that it has copied. A consumer that moves to it must find the tombstone.
 @Tag("slow")
 final class UnequalCompactionTest {
   private static final TopicPartition NAME = new TopicPartition("t", 0);

@@ -216,6 +216,9 @@ final class UnequalReplicasRepairTest {
     node.stop();
     site.await(() -> !node.host().isUp());
     node.restart();
+    site.await(site.cluster::isWhole);
+    // As in earlier versions, which purge tombstones without asking the other replicas.
+    log(node).reshaping().holds().remove("replicas");
     IntStream.range(0, 8).forEach(_ -> send("e"));
     assertThat(log(node).view().segments().first().sizeInBytes())
         .isNotEqualTo(log(nodes.get(1 - compacted)).view().segments().first().sizeInBytes());

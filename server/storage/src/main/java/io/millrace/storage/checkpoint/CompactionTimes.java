@@ -5,18 +5,21 @@ import io.millrace.host.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import java.util.NoSuchElementException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /// The file `compaction-times` of a log: when its recent compactions have ended. A consumer may
 /// have read an old value here until then, and needs its tombstone from whichever replica leads
 /// next.
 ///
-/// Each compaction has two lines in the form of an [OffsetFile]: the first dirty offset, and the
-/// time. Only the compactor writes the file. Without it, all compactions count as long past.
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
+/// Each line has a number in the form of an [OffsetFile]: the offset up to which compactions are
+/// noted, the number of replicas, their ids, the number of compactions, and the first dirty offset
+/// and the time of each. What the file lacks counts as compacted now, so it need not be durable.
+/// Only the compactor updates it.
 public final class CompactionTimes {
   private static final Logger LOG = LoggerFactory.getLogger(CompactionTimes.class);
   private static final String FILE = "compaction-times";
@@ -27,35 +30,56 @@ public final class CompactionTimes {
   private final Disk disk;
   private final Path file;
   private final List<Pass> passes = new ArrayList<>();
-  private final AtomicInteger restarts = new AtomicInteger();
-  private volatile Settled settled = new Settled(0, 0);
+  private volatile Supplier<List<Integer>> replicas = List::of;
+  private volatile Settled settled = new Settled(0, List.of());
+  private long notedTo;
   private boolean isLoaded;
 
   private record Pass(long from, long endMs) {}
 
-  private record Settled(long offset, int restarts) {}
+  private record Settled(long offset, List<Integer> replicas) {}
 
   public CompactionTimes(Disk disk, Path log) {
     this.disk = disk;
     this.file = log.resolve(FILE);
   }
 
+  /// A replica that leaves may have served old values until then, and cannot be asked any more. So
+  /// the whole log counts as compacted only when `current` has lost an id.
+  public void watchReplicas(Supplier<List<Integer>> current) {
+    replicas = current;
+  }
+
   /// The offset up to which the log has been compacted for `delete.retention.ms` or longer, as of
   /// the last [#update]. Does not block.
   public long settledOffset() {
     Settled last = settled;
-    return last.restarts == restarts.get() ? last.offset : 0;
+    return replicas.get().containsAll(last.replicas) ? last.offset : 0;
   }
 
-  /// Counts the whole log as compacted only now. Does not block.
-  public void restart() {
-    restarts.incrementAndGet();
+  /// Call it before each compaction, and periodically. Returns whether there is news to [#write].
+  public boolean update(long compactedTo, long nowMs, long retentionMs) {
+    if (!isLoaded) {
+      isLoaded = true;
+      load();
+    }
+    List<Integer> current = replicas.get();
+    boolean hasNews =
+        compactedTo != notedTo || (compactedTo > 0 && !current.equals(settled.replicas));
+    long from = current.containsAll(settled.replicas) ? notedTo : 0;
+    if (from < compactedTo) {
+      add(from, nowMs, Math.max(1, retentionMs / INTERVALS));
+    }
+    notedTo = compactedTo;
+    // A clock that was ahead must not hold tombstones until its time has come.
+    passes.replaceAll(each -> each.endMs > nowMs ? new Pass(each.from, nowMs) : each);
+    passes.removeIf(each -> nowMs - each.endMs >= retentionMs);
+    settled =
+        new Settled(passes.stream().mapToLong(Pass::from).reduce(compactedTo, Math::min), current);
+    return hasNews;
   }
 
-  /// Notes a compaction of the offsets from `from` on. The caller then calls [#write].
-  public void add(long from, long nowMs, long retentionMs) {
-    load();
-    long intervalMs = Math.max(1, retentionMs / INTERVALS);
+  private void add(long from, long nowMs, long intervalMs) {
     long first = from;
     while (!passes.isEmpty() && passes.getLast().endMs / intervalMs >= nowMs / intervalMs) {
       first = Math.min(first, passes.removeLast().from);
@@ -63,47 +87,38 @@ public final class CompactionTimes {
     passes.add(new Pass(first, nowMs));
   }
 
-  /// Computes the [#settledOffset]. Returns whether the caller has to call [#write].
-  public boolean update(long compactedTo, long nowMs, long retentionMs) {
-    load();
-    int wanted = restarts.get();
-    boolean isRestarted = wanted != settled.restarts;
-    if (isRestarted) {
-      add(0, nowMs, retentionMs);
-    }
-    // A clock that was ahead must not hold tombstones until its time has come.
-    passes.replaceAll(each -> each.endMs > nowMs ? new Pass(each.from, nowMs) : each);
-    passes.removeIf(each -> nowMs - each.endMs >= retentionMs);
-    settled =
-        new Settled(passes.stream().mapToLong(Pass::from).reduce(compactedTo, Math::min), wanted);
-    return isRestarted;
-  }
-
   public void write() throws IOException {
+    List<Long> numbers = new ArrayList<>(List.of(notedTo, (long) settled.replicas.size()));
+    settled.replicas.forEach(id -> numbers.add(id.longValue()));
+    numbers.add((long) passes.size());
+    passes.forEach(each -> numbers.addAll(List.of(each.from, each.endMs)));
     try {
-      OffsetFile.writeAll(
-          disk, file, passes.stream().flatMap(each -> Stream.of(each.from, each.endMs)).toList());
+      OffsetFile.writeAll(disk, file, numbers);
     } catch (DiskFullException e) {
-      LOG.debug("no space for {}: the next compaction writes it", file, e);
+      LOG.debug("no space for {}: after a restart, tombstones stay longer", file, e);
     }
   }
 
   private void load() {
-    if (isLoaded) {
-      return;
-    }
-    isLoaded = true;
     try {
-      List<Long> numbers = OffsetFile.readAll(disk, file);
-      if (numbers.size() % 2 != 0) {
-        throw new IOException(file + " is incomplete");
+      Iterator<Long> numbers = OffsetFile.readAll(disk, file).iterator();
+      if (numbers.hasNext()) {
+        long offset = numbers.next();
+        List<Integer> ids = new ArrayList<>();
+        for (long left = numbers.next(); left > 0; left--) {
+          ids.add(numbers.next().intValue());
+        }
+        for (long left = numbers.next(); left > 0; left--) {
+          passes.add(new Pass(numbers.next(), numbers.next()));
+        }
+        settled = new Settled(0, ids);
+        notedTo = offset;
       }
-      for (int i = 0; i < numbers.size(); i += 2) {
-        passes.add(new Pass(numbers.get(i), numbers.get(i + 1)));
-      }
-    } catch (IOException e) {
-      LOG.info("tombstones stay for another delete.retention.ms: {}", e.toString());
-      restart();
+    } catch (IOException | NoSuchElementException e) {
+      LOG.info(
+          "cannot read {}, so tombstones stay for another delete.retention.ms: {}",
+          file,
+          e.toString());
     }
   }
 }

@@ -41,12 +41,9 @@ final class OffsetFile {
   }
 
   static void writeAll(Disk disk, Path file, List<Long> numbers) throws IOException {
-    if (numbers.isEmpty()) {
-      disk.delete(file);
-    } else {
-      SmallFile.replaceLazily(
-          disk, file, numbers.stream().map(OffsetFile::encode).collect(Collectors.joining()));
-    }
+
+    SmallFile.replaceLazily(
+        disk, file, numbers.stream().map(OffsetFile::encode).collect(Collectors.joining()));
   }
 
   private static OptionalLong decode(String text) {

@@ -178,7 +178,9 @@ public final class Compactor {
     int revision = log.reshaping().revision();
     long from = log.reshaping().compactedTo();
     try {
-      if (log.reshaping().times().update(from, nowMs, deleteRetentionMs(log))) {
+      if (log.reshaping()
+          .times()
+          .update(from, nowMs, log.config().compaction().deleteRetentionMs())) {
         log.reshaping().writeTimes();
       }
       Segment active = log.view().segments().active();
@@ -238,10 +240,6 @@ public final class Compactor {
       throws IOException, InterruptedException {
     PartitionLog log = dirty.log();
     Compaction.Result result = Compaction.run(dirty, hash, current.keyBytes(), clock, pace);
-    if (result.compactedTo() > dirty.from()) {
-      log.reshaping().times().add(dirty.from(), clock.wallMs(), deleteRetentionMs(log));
-      log.reshaping().writeTimes();
-    }
     log.reshaping().noteCompacted(result.compactedTo(), dirty.revision());
     LOG.debug(
         "compacted {} up to offset {}: {} bytes instead of {}",
@@ -250,10 +248,6 @@ public final class Compactor {
         result.bytesAfter(),
         result.bytesBefore());
     work = work.plus(DirectoryWork.compacted(result.bytesBefore(), result.bytesAfter()));
-  }
-
-  private static long deleteRetentionMs(PartitionLog log) {
-    return log.config().compaction().deleteRetentionMs();
   }
 
   private void readAges(DirtyPart part, Deadline end, Compaction.Pace pace)
