@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -161,13 +163,10 @@ public final class Archiver {
     round.append(end);
     boolean isComplete = round.commitCaughtUp() && settledMs.isPresent();
     long pending = isComplete ? 0 : pendingBytes();
-    String lost = losses.describe();
+    String problems = withLosses(uploader.problem());
     reports.report(
         writer -> {
-          writer
-              .problem(uploader.problem().isEmpty() ? lost : uploader.problem())
-              .lostExtents(losses.count())
-              .pendingBytes(pending);
+          writer.problem(problems).lostExtents(losses.count()).pendingBytes(pending);
           if (isComplete) {
             writer.completeMs(startMs).seenOffset(image.offset()).decidedMs(settledMs.getAsLong());
           }
@@ -182,10 +181,18 @@ public final class Archiver {
     noteProblem(reason);
     try {
       long pending = pendingBytes();
-      reports.report(writer -> writer.problem(reason).pendingBytes(pending));
+      String problems = withLosses(reason);
+      reports.report(writer -> writer.problem(problems).pendingBytes(pending));
     } catch (IOException e) {
       LOG.debug("Cannot tell the controller that uploads fail", e);
     }
+  }
+
+  /// An upload may wait for a repair, which waits until an operator gives a lost object up.
+  private String withLosses(String uploadProblem) {
+    return Stream.of(uploadProblem, losses.describe())
+        .filter(each -> !each.isEmpty())
+        .collect(Collectors.joining("; "));
   }
 
   private void noteProblem(String reason) {

@@ -97,6 +97,25 @@ final class RestoreLossesTest {
   }
 
   @Test
+  void aFailingUploadDoesNotHideALostObject() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create("plain", 1, 1, Map.of());
+      String key = writeThree(site, "plain");
+      site.replace(1);
+      site.store.flipByte(key, 100);
+      site.restore(-1);
+      site.await(() -> site.status().lostExtents() > 0);
+
+      site.store.faults().cutOff(site.cluster.node(1).host());
+      site.write("plain", 30, 31);
+      site.pass(Duration.ofMinutes(3));
+
+      assertThat(site.status().problems())
+          .anyMatch(each -> each.contains("; the store has lost offsets 10 to 19"));
+    }
+  }
+
+  @Test
   void aCorruptDownloadIsNotCopiedIntoTheNewArchive() {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create("plain", 1, 1, Map.of());
