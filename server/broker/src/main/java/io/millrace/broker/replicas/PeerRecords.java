@@ -8,6 +8,8 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.PartitionLog;
@@ -146,9 +148,16 @@ public final class PeerRecords implements OtherReplicas {
             .file()
             .read(batches.limit(batches.position() + range.sizeInBytes()), range.position());
       }
-      return batches.position() > 0 && firstOffset(batches.flip()) < missing.to()
-          ? new Answer.Batches(batches)
-          : new Answer.Nobody();
+      BatchCursor first = RecordBatches.over(batches.flip().duplicate());
+      if (!first.next() || first.baseOffset() >= missing.to()) {
+        return new Answer.Nobody();
+      }
+      // An empty batch without an epoch only takes consumers past offsets that the store has lost.
+      boolean isHole = first.recordCount() == 0 && first.partitionLeaderEpoch() < 0;
+      return isHole
+          ? readStored(
+              log, new OffsetRange(Math.min(first.nextOffset(), missing.to()), missing.to()))
+          : new Answer.Batches(batches);
     } catch (IOException e) {
       LOG.warn("The repair of {} waits for the store: {}", log.partition(), e.getMessage());
       return new Answer.Unknown();

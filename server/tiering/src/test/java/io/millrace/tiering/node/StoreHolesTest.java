@@ -8,6 +8,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.SimulatedDisk;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.repair.LossReport;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -117,6 +118,33 @@ final class StoreHolesTest {
 
       assertThat(listedBy(site, loss.follower)).containsExactly(new OffsetRange(3, 6));
       assertThat(keptBy(loss.follower)).hasSize(1);
+    }
+  }
+
+  @Test
+  void aRepairPassesRecordsThatTheStoreHasLostToo() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create(
+          TOPIC, 1, 1, Map.of("remote.storage.enable", "true", "internal.segment.bytes", "1000"));
+      for (int i = 0; i < 5; i++) {
+        site.write(TOPIC, i, i + 1);
+        site.awaitBackup();
+      }
+      SimulatedCluster.Node node = site.cluster.node(1);
+      PartitionLog log = site.log(node, TOPIC);
+      Path file = log.path().resolve(LogNames.file(0, LogNames.LOG));
+      node.host()
+          .disk()
+          .tamper(file, node.host().disk().content(file).map(bytes -> new byte[bytes.length]));
+      site.keysWith(StoreCluster.values(0, 1).getFirst()).forEach(site.store::remove);
+      assertThat(site.skipLost()).hasSize(1);
+
+      site.simulation.run(
+          node.host(), "report", () -> log.home().damages().add(log.partition(), 0));
+      site.pass(A_WHILE);
+
+      assertThat(listedBy(site, node)).containsExactly(new OffsetRange(0, 1));
+      assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(1, 5));
     }
   }
 
