@@ -4,11 +4,13 @@ import io.millrace.host.Net;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
+import io.millrace.schema.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Keeps a drain from deleting records that all other replicas have lost to damage. A replica that
@@ -63,6 +65,34 @@ final class IntactCopies {
           "broker %d may have the last copy of records that the other replicas of %d partitions have lost, such as %s ('millrace cluster status'). Try again in a minute, when they have copied them. Records of transactions and of compacted topics have to be restored by hand, and those that have left the leader's disk are only kept as files (docs/durability.md#damaged-data). To go on without them, move these partitions with 'millrace cluster move'"
               .formatted(leaving, partitions.size(), partitions.getFirst()));
     }
+  }
+
+  /// Names the records that a drained broker keeps beside its logs. Once it is removed, the status
+  /// no longer lists them.
+  static void warnOfKeptRecords(ClusterOperations client, int leaving, PrintWriter out) {
+    try {
+      for (DescribeClusterBroker broker : client.cluster().brokers()) {
+        if (broker.brokerId() == leaving && !broker.isFenced()) {
+          var address = new Net.Endpoint(broker.host(), broker.port());
+          keptRecords(leaving, client.logDirectories(address, BROKER_TIMEOUT))
+              .ifPresent(out::println);
+        }
+      }
+    } catch (IOException e) {
+      out.printf(UNKNOWN, leaving);
+    }
+    out.flush();
+  }
+
+  static Optional<String> keptRecords(int broker, DescribeLogDirsResponse response) {
+    List<String> paths =
+        response.results().stream().flatMap(each -> each.truncated().lines()).toList();
+    return paths.stream()
+        .findFirst()
+        .map(
+            first ->
+                "node %d keeps records that no replica may have in %d directories, such as %s: keep its disks until you have looked at them (docs/durability.md#damaged-data)"
+                    .formatted(broker, paths.size(), Printable.message(first)));
   }
 
   void add(int broker, DescribeLogDirsResponse response) {

@@ -11,8 +11,10 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -37,6 +39,9 @@ final class Remove extends AdminCommand {
   private int node;
 
   @Mixin private final Confirmation confirmation = new Confirmation();
+
+  /// The deleted topics that a warning has named. More may be deleted during the drain.
+  private final Set<String> namedTopics = new HashSet<>();
 
   @Override
   protected int exitCode() {
@@ -79,6 +84,7 @@ final class Remove extends AdminCommand {
     if (isBroker) {
       // An undelete can give replicas back to a broker whose removal was interrupted.
       Drain.awaitEmpty(client, retries, node, out);
+      warnOfDeletedTopics(client, out);
     }
     // Somebody may have made it a voter during the drain.
     boolean wasVoter = takeVote(client, retries, out);
@@ -88,6 +94,7 @@ final class Remove extends AdminCommand {
     if (isBroker) {
       // Somebody may have cancelled the drain while the vote was taken.
       Drain.awaitEmpty(client, retries, node, out);
+      IntactCopies.warnOfKeptRecords(client, node, out);
       retries.run(() -> client.setMode(node, BrokerMode.REMOVED));
     }
     awaitStop(client, retries, isBroker, out);
@@ -128,7 +135,8 @@ final class Remove extends AdminCommand {
   }
 
   private void warnOfDeletedTopics(ClusterOperations client, PrintWriter out) {
-    List<String> names = client.deletedTopics().stream().map(DeletedTopic::name).toList();
+    List<String> names =
+        client.deletedTopics().stream().map(DeletedTopic::name).filter(namedTopics::add).toList();
     if (!names.isEmpty()) {
       out.printf(
           "deleted topics are not moved, and cannot be undeleted if node %d has their only replicas: %s%s%n",

@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.message.DescribeLogDirsResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,5 +43,19 @@ final class IntactCopiesTest {
     copies.add(1, LossTableTest.answer(""));
 
     assertThat(copies.onlyOn(1)).isEmpty();
+  }
+
+  @Test
+  void truncatedRecordsOfALeavingBrokerAreNamed() {
+    var directory =
+        DescribeLogDirsResponse.DescribeLogDirsResult.builder()
+            .truncated("/a/t-0-truncated\n/a/t-1-truncated")
+            .build();
+    assertThat(
+            IntactCopies.keptRecords(
+                    3, DescribeLogDirsResponse.builder().results(List.of(directory)).build())
+                .orElseThrow())
+        .contains("node 3", "2 directories", "/a/t-0-truncated");
+    assertThat(IntactCopies.keptRecords(3, LossTableTest.answer(""))).isEmpty();
   }
 }

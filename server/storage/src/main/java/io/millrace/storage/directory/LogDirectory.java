@@ -677,7 +677,7 @@ public final class LogDirectory implements Closeable {
         loader.forgetDeparted(partition);
         deletion.accept(renamed, log == null ? 0 : log.config().retention().fileDeleteDelayMs());
       } catch (DiskFullException e) {
-        // There is no space even for a rename.
+        LOG.warn("{} has no space even for a rename, so {} is deleted at once", path, partition);
         Deletions.remove(disk, path.resolve(partition.toString()));
         loader.forgetDeparted(partition);
       }
