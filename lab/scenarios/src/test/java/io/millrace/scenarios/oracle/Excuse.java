@@ -17,6 +17,9 @@ public enum Excuse {
   REMOVED_SUCCESSOR,
   /// The record is a tombstone in a compacted topic, and older than `delete.retention.ms`.
   EXPIRED_TOMBSTONE,
+  /// A mirror has kept a value whose tombstone it never received, because the source had an excuse
+  /// for removing it.
+  MISSED_TOMBSTONE,
   /// The product has reported the record's offset as lost.
   REPORTED_LOSS,
   /// The marker of the record's transaction may have been at an offset that is reported as lost.

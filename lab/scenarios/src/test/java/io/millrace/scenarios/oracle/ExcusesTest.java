@@ -84,6 +84,17 @@ final class ExcusesTest {
                     new MirrorAudit()
                         .check(history.without(3), history.recordsWithout(hasBug ? 1 : 0));
                   }));
+      case MISSED_TOMBSTONE ->
+          List.of(
+              new Case(
+                  "mirror",
+                  "the mirror has kept it",
+                  (history, hasBug) -> {
+                    history.set("cleanup.policy", "compact");
+                    history.set("delete.retention.ms", hasBug ? "86400000" : "500");
+                    history.write("-a", "d");
+                    new MirrorAudit().check(history.without(0, 3), history.recordsWithout(3));
+                  }));
       case EXPIRED_TOMBSTONE ->
           List.of(
               new Case(

@@ -142,14 +142,8 @@ public final class GroupAudit {
   private void checkNoneAborted() {
     for (int id : unchecked) {
       Entry entry = ledger.entry(id);
-      if (entry.isAborted && entry.topic != null) {
-        ledger
-            .excuses()
-            .require(
-                NAME,
-                id,
-                entry.topic.lostMarker(entry),
-                () -> entry + " was aborted, but a group has processed it");
+      if (entry.topic != null) {
+        ledger.checkNotAborted(NAME, entry.topic, entry, "a group has processed it");
       }
     }
     unchecked.clear();

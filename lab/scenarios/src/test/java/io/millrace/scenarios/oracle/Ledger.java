@@ -295,4 +295,18 @@ public final class Ledger {
       entry.dueNanos = isKept ? nanos() : Entry.NEVER;
     }
   }
+
+  /// Checks a record that a reader of committed records has got.
+  ///
+  /// @param finding for example, "was delivered"
+  void checkNotAborted(String audit, TopicLedger topic, Entry entry, String finding) {
+    if (entry.isAborted) {
+      excuses()
+          .require(
+              audit,
+              entry.id,
+              topic.lostMarker(entry),
+              () -> entry + " was aborted, but " + finding);
+    }
+  }
 }

@@ -145,13 +145,7 @@ public final class MirrorAudit {
           entry.matches(record),
           () -> "the mirror's %s is not what was sent as %s".formatted(record, entry));
       source.topic.noteSeen(entry, record.offset());
-      if (entry.isAborted) {
-        excuses.require(
-            NAME,
-            entry.id,
-            source.topic.lostMarker(entry),
-            () -> entry + " was aborted, but is in the mirror");
-      }
+      source.ledger.checkNotAborted(NAME, source.topic, entry, "is in the mirror");
       source.checkCommitted(NAME, entry);
       if (record.partition() == entry.partition && record.offset() == entry.offset) {
         Checks.require(copied.add(entry), () -> "the mirror has " + entry + " twice");
@@ -203,16 +197,23 @@ public final class MirrorAudit {
           && last.offset < entry.offset
           && entry.topic == source.topic
           && entry.dueNanos != Entry.NEVER
-          && fetched.contains(entry.id)) {
+          && entry.isTombstone) {
         source
             .ledger
             .excuses()
             .require(
                 NAME,
                 entry.id,
-                source.topic.loss(entry),
+                source.topic.loss(entry).or(() -> missed(source, entry)),
                 () -> "%s was erased by %s, but the mirror has kept it".formatted(last, entry));
       }
     }
+  }
+
+  private Optional<Excuse> missed(TopicAudit source, Entry tombstone) {
+    return source
+        .removal(tombstone)
+        .filter(_ -> !fetched.contains(tombstone.id))
+        .map(_ -> Excuse.MISSED_TOMBSTONE);
   }
 }

@@ -161,14 +161,8 @@ public final class QueueAudit {
   /// Runs at an audit, because a loss may be reported after the delivery that it explains.
   public void checkDeliveries() {
     for (Entry job : delivered) {
-      if (job.isAborted && job.topic != null) {
-        ledger
-            .excuses()
-            .require(
-                NAME,
-                job.id,
-                job.topic.lostMarker(job),
-                () -> job + " was aborted, but was delivered");
+      if (job.topic != null) {
+        ledger.checkNotAborted(NAME, job.topic, job, "was delivered");
       }
     }
     repeated.forEach(

@@ -61,15 +61,7 @@ public final class TableAudit {
                 first.equals(row) ? Optional.empty() : topic.retry(entry, first.offset),
                 () -> "%s is in its table twice: %s and %s".formatted(entry, first, row));
       }
-      if (entry.isAborted) {
-        ledger
-            .excuses()
-            .require(
-                NAME,
-                entry.id,
-                topic.lostMarker(entry),
-                () -> entry + " was aborted, but is in its table");
-      }
+      ledger.checkNotAborted(NAME, topic, entry, "is in its table");
     }
     Checks.require(rows.keySet().containsAll(before), () -> "table " + topic + " has lost rows");
   }

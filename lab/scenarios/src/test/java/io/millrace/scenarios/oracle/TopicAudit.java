@@ -121,15 +121,7 @@ public final class TopicAudit {
   }
 
   private void checkPresent(Entry entry, long horizonNanos) {
-    if (entry.isAborted) {
-      ledger
-          .excuses()
-          .require(
-              NAME,
-              entry.id,
-              topic.lostMarker(entry),
-              () -> entry + " was aborted, but can be read");
-    }
+    ledger.checkNotAborted(NAME, topic, entry, "can be read");
     for (TopicLedger.Trim trim : topic.partition(entry.partition).trims) {
       Checks.require(
           entry.offset >= trim.offset() || trim.nanos() >= horizonNanos,
