@@ -84,6 +84,17 @@ public final class SchemaAudit {
     }
   }
 
+  /// Like [#check], for the registry of a mirror.
+  ///
+  /// @throws IllegalStateException if the schema may still arrive
+  public void checkCopied(int id, String response) {
+    if (response.startsWith("404")
+        && !ledger.mayBeLost(TOPIC, Objects.requireNonNull(byId.get(id)).span)) {
+      throw new IllegalStateException("the mirror lacks the schema " + id);
+    }
+    check(id, response);
+  }
+
   /// Compares the subjects. Until a restart, a registry keeps in memory what its log has lost.
   public void checkRestart(List<String> before, List<String> after) {
     Checks.require(

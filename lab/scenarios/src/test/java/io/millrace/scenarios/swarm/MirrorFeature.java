@@ -90,11 +90,14 @@ final class MirrorFeature implements Feature {
       world.await("the copy is read", () -> succeeds(() -> copied.addAll(copy.records(topic))));
       audit.check(TopicReader.read(world, world.site(), topic), copied);
     }
-    for (Feature feature : world.features()) {
-      world.await(
-          "the mirror has the state of " + feature.getClass().getSimpleName(),
-          () -> succeeds(() -> feature.auditMirror(copy)));
-    }
+    world.await(
+        "the mirror has the state of all features",
+        () ->
+            succeeds(
+                () -> {
+                  requireCaughtUp(copy);
+                  world.features().forEach(feature -> feature.auditMirror(copy));
+                }));
     world.count("mirror audit");
   }
 

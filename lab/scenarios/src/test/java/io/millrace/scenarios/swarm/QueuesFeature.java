@@ -10,7 +10,9 @@ import io.millrace.client.internal.access.Machinery;
 import io.millrace.client.internal.queue.AcknowledgeType;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.metadata.Topic;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.rest.SessionlessQueue;
+import io.millrace.scenarios.mirror.MirrorSite;
 import io.millrace.scenarios.oracle.Checks;
 import io.millrace.scenarios.oracle.Entry;
 import io.millrace.scenarios.oracle.QueueAudit;
@@ -242,17 +244,53 @@ final class QueuesFeature implements Feature {
       world.count("dead letters");
     }
     checkCounts();
+    Map<Integer, Long> starts = world.ask("read the start offsets", QueuesFeature::startOffsets);
+    audit.onStartOffsets(world.image().topic(TOPIC).orElseThrow().id(), starts);
+    world.count("queue audit");
+  }
+
+  private static Map<Integer, Long> startOffsets(Client client) {
     Map<Integer, Long> starts = new TreeMap<>();
-    world
-        .ask("read the start offsets", client -> client.admin().queues().offsets(GROUP))
+    client
+        .admin()
+        .queues()
+        .offsets(GROUP)
         .forEach(
             (partition, offset) -> {
               if (partition.topic().equals(TOPIC)) {
                 starts.put(partition.partition(), offset);
               }
             });
-    audit.onStartOffsets(world.image().topic(TOPIC).orElseThrow().id(), starts);
-    world.count("queue audit");
+    return starts;
+  }
+
+  /// After a promotion, a lower start offset repeats jobs, and a higher one skips them.
+  @Override
+  public void auditMirror(MirrorSite copy) {
+    if (world.image().topic(TOPIC).isPresent()) {
+      Map<Integer, Long> starts = world.ask("read the start offsets", QueuesFeature::startOffsets);
+      Map<Integer, Long> copied = copy.ask(QueuesFeature::startOffsets);
+      // A source may still name a deleted record, which the mirror passes.
+      copy.ask(
+              client ->
+                  client
+                      .offsets()
+                      .start(
+                          starts.keySet().stream()
+                              .map(index -> new TopicPartition(TOPIC, index))
+                              .toList()))
+          .forEach(
+              (name, first) ->
+                  List.of(starts, copied)
+                      .forEach(
+                          each ->
+                              each.computeIfPresent(
+                                  name.partition(), (_, start) -> Math.max(start, first))));
+      if (!copied.equals(starts)) {
+        throw new IllegalStateException(
+            "the queue starts at %s, but in the mirror at %s".formatted(starts, copied));
+      }
+    }
   }
 
   /// Accepts jobs until `settle` returns none that the group still owes.

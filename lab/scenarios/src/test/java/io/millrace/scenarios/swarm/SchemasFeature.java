@@ -5,9 +5,11 @@ import io.millrace.client.Client;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.access.Machinery;
 import io.millrace.connection.VersionedRequest;
+import io.millrace.host.Net;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.SchemaRegistryRequest;
 import io.millrace.protocol.message.SchemaRegistryResponse;
+import io.millrace.scenarios.mirror.MirrorSite;
 import io.millrace.scenarios.oracle.Checks;
 import io.millrace.scenarios.oracle.Rewind;
 import io.millrace.scenarios.oracle.SchemaAudit;
@@ -76,6 +78,11 @@ final class SchemasFeature implements Feature {
 
   /// Returns the status, a space and the body.
   private String call(Client client, String method, String target, String body) {
+    return call(client, dice.pick(world.site().cluster().addresses()), method, target, body);
+  }
+
+  private static String call(
+      Client client, Net.Endpoint node, String method, String target, String body) {
     SchemaRegistryRequest request =
         SchemaRegistryRequest.builder()
             .method(method)
@@ -86,9 +93,7 @@ final class SchemasFeature implements Feature {
       var response =
           (SchemaRegistryResponse)
               Machinery.of(client)
-                  .once(
-                      dice.pick(world.site().cluster().addresses()),
-                      VersionedRequest.of(ApiKey.SCHEMA_REGISTRY, 0, request));
+                  .once(node, VersionedRequest.of(ApiKey.SCHEMA_REGISTRY, 0, request));
       if (response.status() >= 500 || response.errorCode() != 0) {
         throw new IOException(
             response.errorMessage() + " " + StandardCharsets.UTF_8.decode(response.body()));
@@ -122,6 +127,19 @@ final class SchemasFeature implements Feature {
     responses.forEach(audit::check);
     audit.onIdle(world.site().logEnd(TOPIC));
     world.count("schema audit");
+  }
+
+  @Override
+  public void auditMirror(MirrorSite copy) {
+    Net.Endpoint node = copy.cluster.node(1).address();
+    Map<Integer, String> responses = new TreeMap<>();
+    copy.run(
+        client ->
+            audit
+                .dueIds()
+                .forEach(
+                    id -> responses.put(id, call(client, node, "GET", "/schemas/ids/" + id, ""))));
+    responses.forEach(audit::checkCopied);
   }
 
   @Override
