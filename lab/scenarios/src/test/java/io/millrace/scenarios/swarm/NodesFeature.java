@@ -17,17 +17,29 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// An operator's work with the nodes: moves, drains, orderly stops, and copies of their disks.
 final class NodesFeature implements Feature {
+  private static final Pattern MOVED =
+      Pattern.compile(
+          "(\\S+) was moved to (\\S+) after an unclean stop.* journal of (\\S+)\\. Move it back");
+
   private final World world;
   private final Dice dice;
+
+  /// The advice that was last followed, by node.
+  private final Map<String, String> advised = new TreeMap<>();
+
+  private String movedOn = "";
+
   private @Nullable Copy copy;
   private @Nullable Site beside;
   private boolean mayDrain;
-  private Runnable undoMove = () -> {};
 
   /// @param audits how many audits had passed when it was taken
   private record Copy(SimulatedCluster.Copy disks, long nanos, int audits) {}
@@ -109,7 +121,6 @@ final class NodesFeature implements Feature {
     node.stop();
   }
 
-  /// A node that refuses to start gets the log back, as its message says.
   private void moveByHand() {
     SimulatedCluster cluster = world.site().cluster();
     SimulatedCluster.Node node = dice.pick(cluster.nodes());
@@ -131,26 +142,38 @@ final class NodesFeature implements Feature {
     world.count("moved by hand");
     node.kill();
     disk.move(places.getFirst(), places.getLast());
-    int deaths = node.host().deaths();
-    undoMove =
-        () -> {
-          // A later start without the journal's disk may have set the log of a purged topic aside.
-          if (node.host().deaths() > deaths
-              && node.lastFailure().contains("Move it back")
-              && !disk.files(places.getLast()).isEmpty()) {
-            if (node.host().isUp()) {
-              node.kill();
-            }
-            world.count("moved back");
-            disk.move(places.getLast(), places.getFirst());
-            undoMove = () -> {};
-          }
-        };
+    movedOn = node.name();
   }
 
   @Override
   public void attend() {
-    undoMove.run();
+    world.site().cluster().nodes().forEach(this::moveBack);
+  }
+
+  /// A node that refuses to start gets the log back, as its message says.
+  private void moveBack(SimulatedCluster.Node node) {
+    Matcher advice = MOVED.matcher(node.lastFailure());
+    if (node.isServing() || !advice.find() || !hasCauseToRefuse(node)) {
+      return;
+    }
+    Path log = Path.of(advice.group(2), advice.group(1));
+    // A later start without the journal's disk may have set the log of a purged topic aside.
+    if (!node.host().disk().files(log).isEmpty()) {
+      if (node.host().isUp()) {
+        node.kill();
+      }
+      world.count("moved back");
+      node.host().disk().move(log, Path.of(advice.group(3), advice.group(1)));
+      advised.put(node.name(), node.lastFailure());
+    }
+  }
+
+  /// Disks that go back without their journal undo a move between them.
+  private boolean hasCauseToRefuse(SimulatedCluster.Node node) {
+    return !node.lastFailure().equals(advised.get(node.name()))
+        && (node.name().equals(movedOn)
+            || world.diary().stream()
+                .anyMatch(line -> line.endsWith("DISK_GOES_BACK " + node.name())));
   }
 
   private int audits() {
@@ -237,7 +260,8 @@ final class NodesFeature implements Feature {
 
   @Override
   public void onRewind(Rewind rewind) {
-    undoMove = () -> {};
+    movedOn = "";
+    advised.clear();
     endCopy();
     copy = null;
     mayDrain = world.site().shape().nodes() > 1;
