@@ -41,12 +41,12 @@ public record Manifest(Name name, List<Store.Entry> whole, Optional<Store.Entry>
   public record Name(long offset, long writtenMs, long restorableMs, Ticket ticket, long base) {
     private static final Pattern KEY =
         Pattern.compile(
-            ".*/(\\d{18})-(\\d{1,18})-(\\d{1,18})(?:_"
+            "(\\d{18})-(\\d{1,18})-(\\d{1,18})(?:_"
                 + Ticket.PATTERN
                 + "(?:_(\\d{1,18})|\\.copy)?)?");
 
     static Optional<Name> in(String key) {
-      Matcher name = KEY.matcher(key);
+      Matcher name = Keys.lastPart(KEY, key);
       if (!name.matches()) {
         return Optional.empty();
       }

@@ -32,9 +32,9 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries) {
   /// How long the key of a reader counts.
   static final Duration READER_LEASE = Duration.ofMinutes(30);
 
-  private static final Pattern FLOOR = Pattern.compile(".*/floor-(\\d{1,18})");
-  private static final Pattern TICKET = Pattern.compile(".*/ticket-" + Ticket.PATTERN);
-  private static final Pattern READER = Pattern.compile(".*/reader-[\\w-]{22}-(\\d{1,18})");
+  private static final Pattern FLOOR = Pattern.compile("floor-(\\d{1,18})");
+  private static final Pattern TICKET = Pattern.compile("ticket-" + Ticket.PATTERN);
+  private static final Pattern READER = Pattern.compile("reader-[\\w-]{22}-(\\d{1,18})");
   private static final Comparator<Manifest.Name> BY_AGE =
       Comparator.comparingLong((Manifest.Name name) -> name.ticket().sequence())
           .thenComparingLong(Manifest.Name::offset)
@@ -58,7 +58,7 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries) {
 
   /// The number at the end of a key; -1 if the key is of another kind.
   private static long numberIn(Pattern kind, Store.Entry entry) {
-    Matcher key = kind.matcher(entry.key());
+    Matcher key = Keys.lastPart(kind, entry.key());
     return key.matches() ? Long.parseLong(key.group(1)) : -1;
   }
 
@@ -70,7 +70,7 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries) {
   /// as this listing.
   boolean hasForeign(ClusterImage image) {
     for (Store.Entry entry : entries) {
-      Matcher key = TICKET.matcher(entry.key());
+      Matcher key = Keys.lastPart(TICKET, entry.key());
       Optional<Manifest.Name> name = Manifest.Name.in(entry.key());
       Ticket ticket =
           key.matches() ? Ticket.in(key, 1) : name.map(Manifest.Name::ticket).orElse(Ticket.NONE);

@@ -65,6 +65,12 @@ public final class Keys {
     return data(object.archive()) + object.writer() + "-" + object.number() + "." + index;
   }
 
+  /// A matcher for what follows the last slash. A leading `.*/` would backtrack through every key
+  /// of a listing.
+  public static Matcher lastPart(Pattern pattern, String key) {
+    return pattern.matcher(key).region(key.lastIndexOf('/') + 1, key.length());
+  }
+
   public static String manifests(Uuid archive) {
     return MANIFESTS + archive + "/";
   }
