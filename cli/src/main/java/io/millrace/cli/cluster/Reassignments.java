@@ -4,6 +4,7 @@ import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.Placement;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,7 +30,7 @@ final class Reassignments {
   /// that a reassignment has completed, and it must not be requested again.
   private final Map<TopicPartition, Integer> ordered = new HashMap<>();
 
-  private Map<TopicPartition, List<Integer>> adding = Map.of();
+  private Map<TopicPartition, OngoingPartitionReassignment> moves = Map.of();
 
   /// The new replicas of a partition; empty to cancel the reassignment.
   record Target(TopicPartition partition, List<Integer> replicas) {}
@@ -46,14 +47,14 @@ final class Reassignments {
     ordered.replaceAll((_, polls) -> polls - 1);
     ordered.values().removeIf(polls -> polls == 0);
     Set<TopicPartition> moving = new HashSet<>(ordered.keySet());
-    adding = client.reassignments();
-    moving.addAll(adding.keySet());
+    moves = client.describeReassignments();
+    moving.addAll(moves.keySet());
     return moving;
   }
 
-  /// The replicas that were being added at the last [#inProgress].
-  Map<TopicPartition, List<Integer>> adding() {
-    return adding;
+  /// The reassignments that the controller listed at the last [#inProgress].
+  Map<TopicPartition, OngoingPartitionReassignment> moves() {
+    return moves;
   }
 
   /// Cancels the reassignments that would add replicas to a broker.

@@ -64,13 +64,13 @@ final class Replicate extends AdminCommand {
     Set<TopicPartition> inProgress = reassignments.inProgress();
     ReplicatePlan plan =
         new ReplicatePlan(
-            factor, cluster.brokers(), client.topics(), inProgress, reassignments.adding());
-    if (plan.lacking() > 0 && plan.needsMoreBrokers()) {
+            factor, cluster.brokers(), client.topics(), inProgress, reassignments.moves());
+    if (plan.needsMoreBrokers()) {
       throw new IOException(
           "only %d running brokers are not draining, which is too few for %d replicas: add a broker, or cancel the drain"
               .formatted(plan.staying(), factor));
     }
-    if (plan.lacking() > 0 && plan.isStuck()) {
+    if (plan.isStuck()) {
       throw new IOException(
           "%d partitions lack a replica because brokers %s do not run: start them, or drain them first"
               .formatted(plan.lacking(), plan.missing()));

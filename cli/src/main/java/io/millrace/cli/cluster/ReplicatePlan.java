@@ -6,6 +6,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
+import io.millrace.protocol.message.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ final class ReplicatePlan {
   private final long staying;
   private final Successors successors;
   private final Set<TopicPartition> inProgress;
-  private final Map<TopicPartition, List<Integer>> adding;
+  private final Map<TopicPartition, OngoingPartitionReassignment> moves;
   private final List<Target> targets = new ArrayList<>();
   private final Set<Integer> running = new HashSet<>();
   private final SortedSet<Integer> missing = new TreeSet<>();
@@ -31,14 +32,14 @@ final class ReplicatePlan {
 
   /// @param factor how many replicas each partition is to have at least
   /// @param inProgress partitions that are being reassigned, which are left alone
-  /// @param adding the replicas that these gain, which may only replace others
+  /// @param moves the replicas that these gain and lose
   ReplicatePlan(
       int factor,
       Collection<DescribeClusterBroker> brokers,
       List<DescribeTopicPartitionsResponseTopic> topics,
       Set<TopicPartition> inProgress,
-      Map<TopicPartition, List<Integer>> adding) {
-    this.adding = adding;
+      Map<TopicPartition, OngoingPartitionReassignment> moves) {
+    this.moves = moves;
     this.factor = factor;
     this.staying = brokers.stream().filter(Successors::takesReplicas).count();
     this.inProgress = inProgress;
@@ -54,7 +55,11 @@ final class ReplicatePlan {
   private void plan(String topic, DescribeTopicPartitionsResponsePartition partition) {
     TopicPartition name = new TopicPartition(topic, partition.partitionIndex());
     List<Integer> replicas = new ArrayList<>(partition.replicaNodes());
-    int settled = replicas.size() - adding.getOrDefault(name, List.of()).size();
+    OngoingPartitionReassignment move = moves.get(name);
+    // A move may end or be cancelled, so the lower of its two replication factors counts.
+    int passing =
+        move == null ? 0 : Math.max(move.addingReplicas().size(), move.removingReplicas().size());
+    int settled = replicas.size() - passing;
     if (settled >= factor && partition.isrNodes().size() >= factor) {
       return;
     }

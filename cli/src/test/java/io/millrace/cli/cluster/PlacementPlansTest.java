@@ -7,6 +7,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponsePartition;
 import io.millrace.protocol.message.DescribeTopicPartitionsResponse.DescribeTopicPartitionsResponseTopic;
+import io.millrace.protocol.message.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -138,10 +139,35 @@ final class PlacementPlansTest {
 
     ReplicatePlan plan =
         new ReplicatePlan(
-            2, brokers, List.of(topic(List.of(1, 2))), Set.of(FIRST), Map.of(FIRST, List.of(2)));
+            2, brokers, List.of(topic(List.of(1, 2))), Set.of(FIRST), move(List.of(2), List.of(1)));
 
     assertThat(plan.lacking()).isOne();
     assertThat(plan.isStuck()).isFalse();
+  }
+
+  @Test
+  void aMoveThatLowersTheFactorIsAwaited() {
+    List<Integer> all = List.of(1, 2, 3, 4, 5);
+    all.forEach(id -> brokers.add(broker(id, null).build()));
+    var move = move(List.of(4, 5), List.of(1, 2, 3));
+
+    ReplicatePlan three = new ReplicatePlan(3, brokers, List.of(topic(all)), Set.of(FIRST), move);
+    ReplicatePlan two = new ReplicatePlan(2, brokers, List.of(topic(all)), Set.of(FIRST), move);
+
+    assertThat(three.lacking()).isOne();
+    assertThat(three.targets()).isEmpty();
+    assertThat(three.isStuck()).isFalse();
+    assertThat(two.lacking()).isZero();
+  }
+
+  private static Map<TopicPartition, OngoingPartitionReassignment> move(
+      List<Integer> adding, List<Integer> removing) {
+    return Map.of(
+        FIRST,
+        OngoingPartitionReassignment.builder()
+            .addingReplicas(adding)
+            .removingReplicas(removing)
+            .build());
   }
 
   @Test

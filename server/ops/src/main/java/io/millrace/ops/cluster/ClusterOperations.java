@@ -45,6 +45,7 @@ import io.millrace.protocol.message.IncrementalAlterConfigsRequest;
 import io.millrace.protocol.message.IncrementalAlterConfigsResponse;
 import io.millrace.protocol.message.ListPartitionReassignmentsRequest;
 import io.millrace.protocol.message.ListPartitionReassignmentsResponse;
+import io.millrace.protocol.message.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataResponse;
 import io.millrace.protocol.message.RemoveRaftVoterRequest;
@@ -589,6 +590,19 @@ public final class ClusterOperations {
 
   /// Like [#reassignments()]. Without an active controller, this fails after `timeout`.
   public Map<TopicPartition, List<Integer>> reassignments(Duration timeout) throws IOException {
+    Map<TopicPartition, List<Integer>> adding = new TreeMap<>();
+    describeReassignments(timeout).forEach((name, move) -> adding.put(name, move.addingReplicas()));
+    return adding;
+  }
+
+  /// Returns the reassignments in progress, each with the brokers that it adds and removes.
+  public Map<TopicPartition, OngoingPartitionReassignment> describeReassignments()
+      throws IOException {
+    return describeReassignments(cluster.settings().requestTimeout());
+  }
+
+  private Map<TopicPartition, OngoingPartitionReassignment> describeReassignments(Duration timeout)
+      throws IOException {
     var response =
         (ListPartitionReassignmentsResponse)
             send(
@@ -601,15 +615,13 @@ public final class ClusterOperations {
                     .build(),
                 timeout);
     check(response.errorCode(), response.errorMessage());
-    Map<TopicPartition, List<Integer>> adding = new TreeMap<>();
+    Map<TopicPartition, OngoingPartitionReassignment> moves = new TreeMap<>();
     for (var topic : response.topics()) {
       for (var partition : topic.partitions()) {
-        adding.put(
-            new TopicPartition(topic.name(), partition.partitionIndex()),
-            partition.addingReplicas());
+        moves.put(new TopicPartition(topic.name(), partition.partitionIndex()), partition);
       }
     }
-    return adding;
+    return moves;
   }
 
   /// Starts to move a partition to brokers of the operator's choice, where the balancer then leaves
