@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -68,6 +69,9 @@ final class QuorumRpc implements RaftServerRpc {
 
   /// The engine stores the configuration of each chunk through one temporary file, without a lock.
   private final ReentrantLock installing = new ReentrantLock();
+
+  /// Whether the leader's last request took this node for one that is still being added.
+  private final AtomicBoolean isBeingAdded = new AtomicBoolean(true);
 
   private volatile @Nullable Declined declined;
 
@@ -415,6 +419,12 @@ final class QuorumRpc implements RaftServerRpc {
     }
     AppendEntriesReplyProto reply =
         (AppendEntriesReplyProto) CompletableFuture.anyOf(appended, stopped).join();
+    if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER
+        && isBeingAdded.getAndSet(request.getInitializing())
+        && !request.getInitializing()) {
+      // The engine has started its election timer, and an observer must not become a candidate.
+      wiring.onConfiguration();
+    }
     if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && isComplete(request)) {
       wiring.onCaughtUp();
     }

@@ -87,7 +87,7 @@ final class RatisQuorum implements Quorum {
     this.followers = followers;
     this.candidates =
         new Candidates(clock, transport, engine::division, machine::endOffsetAt, this::checkIsNew);
-    this.changes = new Reconfigurations(clock, engine);
+    this.changes = new Reconfigurations(clock, engine, followers);
   }
 
   @Override

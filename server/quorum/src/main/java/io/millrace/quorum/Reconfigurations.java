@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
@@ -33,6 +34,7 @@ final class Reconfigurations {
 
   private final Clock clock;
   private final RunningEngine engine;
+  private final Followers followers;
   private @Nullable Attempt lastAttempt;
 
   /// The voters and observers of the quorum.
@@ -41,6 +43,10 @@ final class Reconfigurations {
       return new Nodes(
           Peers.voters(kept.getCurrentPeers()),
           Peers.voters(kept.getCurrentPeers(RaftPeerRole.LISTENER)));
+    }
+
+    List<RaftPeerId> ids() {
+      return Stream.concat(voters.stream(), observers.stream()).map(Peers::id).toList();
     }
 
     Nodes withVoters(List<Voter> others) {
@@ -70,9 +76,10 @@ final class Reconfigurations {
 
   private record Attempt(int epoch, CompletableFuture<RaftClientReply> reply) {}
 
-  Reconfigurations(Clock clock, RunningEngine engine) {
+  Reconfigurations(Clock clock, RunningEngine engine, Followers followers) {
     this.clock = clock;
     this.engine = engine;
+    this.followers = followers;
   }
 
   Nodes nodesAsLeader() throws CommandFailedException {
@@ -173,6 +180,10 @@ final class Reconfigurations {
                       .toList())
               .setListenersInNewConf(Peers.peers(next.observers()))
               .build();
+      if (!now.ids().containsAll(next.ids())) {
+        followers.markMembersAsAdded(engine.division());
+      }
+      followers.expireSilentNewNodes();
       return engine.configure(change);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);

@@ -75,7 +75,7 @@ final class StaleAppenderTest {
     add.invoke(state, Peers.peers(List.of(node)));
   }
 
-  private static Object field(Object owner, String name) throws ReflectiveOperationException {
+  static Object field(Object owner, String name) throws ReflectiveOperationException {
     Field field = owner.getClass().getDeclaredField(name);
     field.setAccessible(true);
     return field.get(owner);
