@@ -379,6 +379,7 @@ final class RatisQuorum implements Quorum {
       throws CommandFailedException, InterruptedException {
     long beginNs = clock.nanos();
     while (true) {
+      var _ = changes.divisionAsLeader(); // A former leader gets no responses.
       Duration since = Duration.ofNanos(clock.nanos() - beginNs);
       long inTouch =
           others.stream()

@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Deadline;
 import java.nio.file.Path;
@@ -14,6 +15,27 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class HandOverTest {
   @TempDir private Path directory;
+
+  @Test
+  void aRemovalEndsWithTheLeadership() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 1000)) {
+      quorum.startAll(1, 2, 3);
+      quorum.commit("before");
+      TestQuorum.Node leader = quorum.leader();
+      int leaving = leader.id() % 3 + 1;
+      quorum.kill(leaving % 3 + 1);
+      quorum.network.cut(leader.id(), leaving);
+
+      assertThatThrownBy(
+              () ->
+                  leader
+                      .log()
+                      .quorum()
+                      .removeVoter(
+                          leaving, TestQuorum.voter(leaving).directoryId(), Deadline.NEVER))
+          .hasMessageContaining("does not lead");
+    }
+  }
 
   /// While the metadata are quiet, a dead voter's log is as long as any other.
   @Test
