@@ -84,6 +84,7 @@ final class Remove extends AdminCommand {
     if (isBroker) {
       // An undelete can give replicas back to a broker whose removal was interrupted.
       Drain.awaitEmpty(client, retries, node, out);
+      IntactCopies.warnOfKeptRecords(client, node, out);
       warnOfDeletedTopics(client, out);
     }
     // Somebody may have made it a voter during the drain.
@@ -94,7 +95,6 @@ final class Remove extends AdminCommand {
     if (isBroker) {
       // Somebody may have cancelled the drain while the vote was taken.
       Drain.awaitEmpty(client, retries, node, out);
-      IntactCopies.warnOfKeptRecords(client, node, out);
       retries.run(() -> client.setMode(node, BrokerMode.REMOVED));
     }
     awaitStop(client, retries, isBroker, out);

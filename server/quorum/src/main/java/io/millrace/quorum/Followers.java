@@ -14,7 +14,7 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /// The engine's log appenders, one for each other voter, while this node leads.
 final class Followers {
-  /// The engine gives up on a new node after a silence of this many election timeouts.
+  /// The silence, in election timeouts, after which the engine is asked to give up on a new node.
   private static final int SILENT_TIMEOUTS = 3;
 
   private final ConcurrentMap<RaftPeerId, LogAppender> appenders = new ConcurrentHashMap<>();

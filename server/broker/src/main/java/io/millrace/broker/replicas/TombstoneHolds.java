@@ -156,7 +156,7 @@ public final class TombstoneHolds implements ReplicaHook, Closeable {
           broker,
           offset < 0
               ? "which does not tell how far it has compacted. It needs this version, and this broker needs DESCRIBE on the cluster"
-              : "which has compacted later or not yet. max.compaction.lag.ms limits that");
+              : "which has compacted later or not yet. If its cleaner runs, max.compaction.lag.ms limits that");
     }
   }
 
