@@ -30,8 +30,6 @@ public final class BrokerDefaults {
     settings.put("log.initial.task.delay.ms", "0");
     settings.put("log.retention.check.interval.ms", "700");
     settings.put("log.cleaner.backoff.ms", "500");
-    // A transaction whose marker is lost stays open that long.
-    settings.put("transaction.max.timeout.ms", "60000");
     settings.put("log.cleaner.dedupe.buffer.size", "65536");
     settings.put("log.segment.delete.delay.ms", "1000");
     settings.put("metadata.log.max.record.bytes.between.snapshots", "30000");

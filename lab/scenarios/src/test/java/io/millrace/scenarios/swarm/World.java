@@ -122,6 +122,8 @@ final class World {
   /// Returns a new cluster with the settings of all features. It is not started yet.
   Site build(Site.Shape shape) {
     Map<String, String> settings = BrokerDefaults.forReplicas(shape.replicas());
+    // A transaction whose marker is lost stays open that long.
+    settings.put("transaction.max.timeout.ms", "60000");
     features.forEach(each -> each.configure(settings));
     return build(shape, settings);
   }
