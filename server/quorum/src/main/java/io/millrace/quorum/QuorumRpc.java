@@ -232,7 +232,10 @@ final class QuorumRpc implements RaftServerRpc {
     long began = wiring.clock().nanos();
     AppendEntriesReplyProto reply =
         AppendEntriesReplyProto.parseFrom(
-            call(RpcMessage.APPEND_ENTRIES, request.getServerRequest(), request));
+            call(
+                RpcMessage.APPEND_ENTRIES,
+                request.getServerRequest(),
+                AppendLimit.shorten(request)));
     checkTerm(request.getServerRequest(), request.getLeaderTerm(), reply.getTerm());
     noteRequest(began, request.getLeaderTerm());
     checkKeepsEntries(request, reply, acknowledged);
