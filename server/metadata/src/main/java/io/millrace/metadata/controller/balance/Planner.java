@@ -113,7 +113,7 @@ public final class Planner {
         noteStuck(
             from,
             slot,
-            "fit on no other broker that runs: add a broker, free disk space, or give them fewer replicas");
+            "fit on no other broker that runs: add a broker, end a maintenance, free disk space, or give them fewer replicas");
       } else {
         layout.move(slot, from, to, goal);
       }
