@@ -235,7 +235,7 @@ final class QuorumRpc implements RaftServerRpc {
             call(
                 RpcMessage.APPEND_ENTRIES,
                 request.getServerRequest(),
-                AppendLimit.shorten(request)));
+                EngineSettings.shorten(request)));
     checkTerm(request.getServerRequest(), request.getLeaderTerm(), reply.getTerm());
     noteRequest(began, request.getLeaderTerm());
     checkKeepsEntries(request, reply, acknowledged);

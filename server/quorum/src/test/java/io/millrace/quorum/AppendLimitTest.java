@@ -14,7 +14,7 @@ final class AppendLimitTest {
   @ParameterizedTest
   @CsvSource({"0, 1, 0", "100, 1000, 100", "240, 30000, 8", "2, 1000000, 1"})
   void anAppendKeepsTheEntriesThatFitAndAtLeastOne(int count, int bytes, int kept) {
-    assertThat(AppendLimit.shorten(append(count, bytes))).isEqualTo(append(kept, bytes));
+    assertThat(EngineSettings.shorten(append(count, bytes))).isEqualTo(append(kept, bytes));
   }
 
   private static AppendEntriesRequestProto append(int count, int bytes) {
