@@ -40,7 +40,7 @@ final class GroupCommitTest {
           "group.consumer.min.session.timeout.ms",
           "500",
           "group.consumer.session.timeout.ms",
-          "1000",
+          "6000",
           "group.consumer.min.heartbeat.interval.ms",
           "100",
           "group.consumer.heartbeat.interval.ms",
@@ -168,7 +168,7 @@ final class GroupCommitTest {
                 "enable.auto.commit",
                 auto,
                 "session.timeout.ms",
-                1000,
+                6000,
                 "heartbeat.interval.ms",
                 200);
     consumer.subscribe(List.of(topic));
