@@ -1,11 +1,11 @@
 package io.millrace.quorum;
 
+import io.millrace.quorum.append.AppendPart;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
@@ -19,11 +19,7 @@ final class EngineSettings {
   /// The maximum size of our payload in an entry.
   static final int LARGEST_CONTENT = LARGEST_ENTRY.getSizeInt() - 4_096;
 
-  private static final SizeInBytes SNAPSHOT_PART = SizeInBytes.valueOf("1MB");
-
-  /// The engine takes a node for dead during a long append. It would give up adding a node behind a
-  /// slow link, and begin at the first entry each time.
-  private static final int APPEND_BYTES = 256 << 10;
+  private static final SizeInBytes SNAPSHOT_PART = SizeInBytes.valueOf(AppendPart.MAX_BYTES);
 
   private EngineSettings() {}
 
@@ -105,22 +101,6 @@ final class EngineSettings {
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("this version of Ratis keeps its election timeout elsewhere", e);
     }
-  }
-
-  /// Limits an append, but keeps at least one entry. The engine's own limit has to admit the
-  /// largest entry. It continues at the index in the response.
-  static AppendEntriesRequestProto shorten(AppendEntriesRequestProto request) {
-    long bytes = 0;
-    for (int i = 0; i < request.getEntriesCount(); i++) {
-      bytes += request.getEntries(i).getSerializedSize();
-      if (i > 0 && bytes > APPEND_BYTES) {
-        return request.toBuilder()
-            .clearEntries()
-            .addAllEntries(request.getEntriesList().subList(0, i))
-            .build();
-      }
-    }
-    return request;
   }
 
   static Duration requestTimeout(Duration electionTimeoutMax) {

@@ -2,6 +2,8 @@ package io.millrace.quorum;
 
 import io.millrace.host.Clock;
 import io.millrace.metadata.log.Quorum.Voter;
+import io.millrace.quorum.append.AppendAssembler;
+import io.millrace.quorum.append.AppendPart;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -9,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +40,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +63,7 @@ final class QuorumRpc implements RaftServerRpc {
 
   private final RaftServer server;
   private final Wiring wiring;
+  private final AppendAssembler assembler = new AppendAssembler(2 * EngineSettings.LARGEST_CONTENT);
   private final ConcurrentMap<RaftPeerId, Voter> voters = new ConcurrentHashMap<>();
 
   /// Completed when no more requests are answered.
@@ -230,12 +235,7 @@ final class QuorumRpc implements RaftServerRpc {
     long acknowledged =
         wiring.followers().info(addresseeId(request)).map(FollowerInfo::getMatchIndex).orElse(-1L);
     long began = wiring.clock().nanos();
-    AppendEntriesReplyProto reply =
-        AppendEntriesReplyProto.parseFrom(
-            call(
-                RpcMessage.APPEND_ENTRIES,
-                request.getServerRequest(),
-                EngineSettings.shorten(request)));
+    AppendEntriesReplyProto reply = sendAppend(AppendPart.shorten(request));
     checkTerm(request.getServerRequest(), request.getLeaderTerm(), reply.getTerm());
     noteRequest(began, request.getLeaderTerm());
     checkKeepsEntries(request, reply, acknowledged);
@@ -243,6 +243,33 @@ final class QuorumRpc implements RaftServerRpc {
       pauseIfFails(() -> wiring.verifyEntries(reply.getNextIndex()));
     }
     return reply;
+  }
+
+  private AppendEntriesReplyProto sendAppend(AppendEntriesRequestProto request) throws IOException {
+    RaftRpcRequestProto header = request.getServerRequest();
+    Optional<FollowerInfo> follower = wiring.followers().info(addresseeId(request));
+    for (AppendPart part : AppendPart.split(request)) {
+      if (follower.isEmpty() || !follower.equals(wiring.followers().info(addresseeId(request)))) {
+        // The heartbeats of a former leader would delay the election.
+        throw new IOException("this node no longer replicates to voter " + addresseeId(request));
+      }
+      Timestamp sent = Timestamp.currentTime();
+      ByteBuffer response =
+          exchange(
+              header,
+              RpcMessage.of(RpcMessage.APPEND_PART, part.encode()),
+              part.isLast() ? part.size() : part.bytes().size());
+      if (RpcMessage.isUnknownKind(response)) {
+        break; // An earlier version gets the append in one message.
+      }
+      var reply = AppendEntriesReplyProto.parseFrom(RpcMessage.answered(response));
+      if (part.isLast() || reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
+        return reply;
+      }
+      follower.get().updateLastRpcResponseTime();
+      follower.get().updateLastRespondedAppendEntriesSendTime(sent);
+    }
+    return AppendEntriesReplyProto.parseFrom(call(RpcMessage.APPEND_ENTRIES, header, request));
   }
 
   /// Starts a new term if a voter asks for entries that it has already acknowledged, which means
@@ -348,21 +375,25 @@ final class QuorumRpc implements RaftServerRpc {
 
   private ByteBuffer call(byte kind, RaftRpcRequestProto header, AbstractMessage request)
       throws IOException {
+    return RpcMessage.answered(
+        exchange(header, RpcMessage.request(kind, request), request.getSerializedSize()));
+  }
+
+  /// @param size the bytes that the voter handles before it responds
+  private ByteBuffer exchange(RaftRpcRequestProto header, ByteBuffer message, int size)
+      throws IOException {
     RaftPeerId to = RaftPeerId.valueOf(header.getReplyId());
     Voter voter = addressee(header);
     checkOpen();
     wiring.keepVote();
-    int size = request.getSerializedSize();
+    byte kind = RpcMessage.kind(message);
     Duration timeout =
         EngineSettings.requestTimeout(wiring.electionTimeout().current())
             .multipliedBy(kind == RpcMessage.INSTALL_SNAPSHOT ? 10 : 1 + size / BYTES_PER_TIMEOUT);
     try {
-      return RpcMessage.answered(
-          wiring
-              .transport()
-              .call(voter, RpcMessage.request(kind, request), wiring.clock().deadlineIn(timeout)));
+      return wiring.transport().call(voter, message, wiring.clock().deadlineIn(timeout));
     } catch (SocketTimeoutException e) {
-      if (size >= BYTES_PER_TIMEOUT) {
+      if (size >= AppendPart.MAX_BYTES / 2) {
         LOG.warn(
             "Voter {} has not taken {} bytes of metadata in {} ms, and gets them again. If its link is that slow, raise controller.quorum.election.timeout.ms",
             voter.nodeId(),
@@ -499,8 +530,11 @@ final class QuorumRpc implements RaftServerRpc {
               }
               yield reply;
             }
-            case RpcMessage.APPEND_ENTRIES -> {
-              AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(content);
+            case RpcMessage.APPEND_ENTRIES, RpcMessage.APPEND_PART -> {
+              AppendEntriesRequestProto request =
+                  RpcMessage.kind(message) == RpcMessage.APPEND_PART
+                      ? assembler.add(AppendPart.decode(content))
+                      : AppendEntriesRequestProto.parseFrom(content);
               checkAddressee(request.getServerRequest());
               AppendEntriesReplyProto reply = appendInTurn(withVerifiedCommit(request));
               noteRequest(began, request.getLeaderTerm());

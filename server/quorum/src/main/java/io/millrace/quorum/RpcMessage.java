@@ -30,6 +30,9 @@ final class RpcMessage {
   /// The content belongs to [Witnesses].
   static final byte PROGRESS = 8;
 
+  /// An `AppendPart`. The response is that of [#APPEND_ENTRIES].
+  static final byte APPEND_PART = 9;
+
   /// The error text for an unknown kind of request. All versions send this text.
   static final String UNKNOWN_KIND = "an unknown message of the quorum";
 

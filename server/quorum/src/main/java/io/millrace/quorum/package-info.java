@@ -1,5 +1,5 @@
 /// The metadata log replicated across several nodes. The engine is Apache Ratis; none of its types
-/// leave this package.
+/// leave this module.
 @NullMarked
 package io.millrace.quorum;
 

@@ -39,6 +39,7 @@ final class CuttableNetwork {
   private final AtomicInteger unansweredCount = new AtomicInteger();
   private final AtomicInteger snapshotCount = new AtomicInteger();
   private volatile boolean losesEntries;
+  private volatile boolean refusesParts;
   private volatile int withoutNotes = -1;
   private volatile @Nullable Predicate<LogEntryProto> isLost;
   private volatile long bytesPerSecond = Long.MAX_VALUE;
@@ -130,7 +131,12 @@ final class CuttableNetwork {
             .anyMatch(condition);
   }
 
-  /// Requests get no response if they would take longer than their timeout at this rate.
+  /// Nodes respond as the versions before [RpcMessage#APPEND_PART] do.
+  void refuseParts() {
+    refusesParts = true;
+  }
+
+  /// Requests are delayed by this rate, and get no response if that exceeds their timeout.
   void limitTo(long rate) {
     bytesPerSecond = rate;
   }
@@ -177,13 +183,18 @@ final class CuttableNetwork {
           && (from == withoutNotes || to.nodeId() == withoutNotes)) {
         throw new IOException("lost");
       }
-      boolean isTooLarge =
-          message.remaining() * 1_000_000_000L / bytesPerSecond
-              > deadline.remainingNanos(clock.nanos());
+      if (refusesParts && RpcMessage.kind(message) == RpcMessage.APPEND_PART) {
+        return RpcMessage.error(new IOException(RpcMessage.UNKNOWN_KIND));
+      }
+      long transferNanos = message.remaining() * 1_000_000_000L / bytesPerSecond;
+      boolean isTooLarge = transferNanos > deadline.remainingNanos(clock.nanos());
       if (isTooLarge || silent.contains(new Link(from, to.nodeId()))) {
         clock.sleep(Duration.ofNanos(deadline.remainingNanos(clock.nanos())));
         unansweredCount.incrementAndGet();
         throw new SocketTimeoutException("no answer in time"); // as the broker's connections do
+      }
+      if (transferNanos > 0) {
+        clock.sleep(Duration.ofNanos(transferNanos));
       }
       if (twins.contains(to)) {
         return new Candidates.Pong(Quorum.Candidate.UNKNOWN, 1, Candidates.History.UNKNOWN)

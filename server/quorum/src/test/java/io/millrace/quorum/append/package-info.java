@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.quorum.append;
+
+import org.jspecify.annotations.NullMarked;
