@@ -3,10 +3,13 @@ package io.millrace.quorum;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.log.Quorum.Voter;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
@@ -72,6 +75,23 @@ final class Addresses {
   /// Returns the voter with its current address.
   Voter now(RaftConfiguration kept, Voter voter) {
     return haveChanged(kept) ? configured.getOrDefault(Peers.id(voter), voter) : voter;
+  }
+
+  /// Calls voters at the addresses that `now` returns. These are the configured addresses, which
+  /// may be older than the quorum's entry for an individual voter, so the stored address is tried
+  /// next.
+  static QuorumTransport redirect(QuorumTransport transport, UnaryOperator<Voter> now) {
+    return (to, message, deadline) -> {
+      Voter moved = now.apply(to);
+      try {
+        return transport.call(moved, message.duplicate(), deadline);
+      } catch (ConnectException | UnknownHostException e) {
+        if (moved.equals(to)) {
+          throw e;
+        }
+        return transport.call(to, message, deadline);
+      }
+    };
   }
 
   static boolean isAt(Voter one, Voter other) {

@@ -93,7 +93,7 @@ public final class RatisMetadataLog implements MetadataLog {
     this.incarnation = host.entropy().nextLong();
     this.settings = settings;
     this.addresses = new Addresses(settings);
-    this.transport = new MovedVoters(transport, this::withCurrentAddress);
+    this.transport = Addresses.redirect(transport, this::withCurrentAddress);
     this.shadow = shadow;
     this.snapshots = new SnapshotFiles(host);
     this.founders = founders;
@@ -556,6 +556,9 @@ public final class RatisMetadataLog implements MetadataLog {
           isOpen
               ? witnesses.answer(RpcMessage.content(message))
               : RpcMessage.error(new ServerNotReadyException("the quorum is starting or closed"));
+      case RpcMessage.PROBE ->
+          new LinkChecks(host.clock(), transport).probe(Peers.decode(RpcMessage.content(message)));
+      case RpcMessage.OWN_ADDRESS -> LinkChecks.ownAddress(settings);
       case RpcMessage.OBSERVE -> observe(Peers.decode(RpcMessage.content(message)));
       default ->
           current == null

@@ -59,6 +59,7 @@ final class RatisQuorum implements Quorum {
   private final Leader leader;
   private final Followers followers;
   private final Candidates candidates;
+  private final LinkChecks links;
   private final Reconfigurations changes;
 
   /// When each lagging follower was last caught up, in wall-clock milliseconds.
@@ -87,6 +88,7 @@ final class RatisQuorum implements Quorum {
     this.followers = followers;
     this.candidates =
         new Candidates(clock, transport, engine::division, machine::endOffsetAt, this::checkIsNew);
+    this.links = new LinkChecks(clock, transport);
     this.changes = new Reconfigurations(clock, engine, followers);
   }
 
@@ -233,10 +235,21 @@ final class RatisQuorum implements Quorum {
       if (!response.candidate().isReady()) {
         observeUntilReady(voter, response.candidate(), deadline);
       }
+      links.await(voter, this::respondingFollowers, deadline);
       replaceObserver(voter, now -> now.withVoter(voter), deadline);
     } finally {
       adding.remove(voter);
     }
+  }
+
+  private List<Voter> respondingFollowers() throws CommandFailedException {
+    RaftServer.Division division = changes.divisionAsLeader();
+    RaftConfiguration kept = division.getRaftConf();
+    Duration limit = Duration.ofMillis(division.properties().maxRpcTimeoutMs());
+    return Nodes.of(kept).voters().stream()
+        .filter(each -> !Peers.id(each).equals(engine.id()))
+        .filter(each -> isRecent(Peers.id(each), FollowerInfo::getLastRpcResponseTime, limit))
+        .toList();
   }
 
   @Override

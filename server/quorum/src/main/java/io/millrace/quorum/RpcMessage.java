@@ -33,6 +33,12 @@ final class RpcMessage {
   /// An `AppendPart`. The response is that of [#APPEND_ENTRIES].
   static final byte APPEND_PART = 9;
 
+  /// Asks a node to ping the voter in the content ([LinkChecks]).
+  static final byte PROBE = 10;
+
+  /// Asks a node for the address that it gives to others ([LinkChecks]).
+  static final byte OWN_ADDRESS = 11;
+
   /// The error text for an unknown kind of request. All versions send this text.
   static final String UNKNOWN_KIND = "an unknown message of the quorum";
 

@@ -18,8 +18,8 @@ final class MovedVotersTest {
 
   private final Set<Voter> reachable = new HashSet<>(Set.of(KNOWN, MOVED));
 
-  private final MovedVoters voters =
-      new MovedVoters(
+  private final QuorumTransport voters =
+      Addresses.redirect(
           (to, message, _) -> {
             assertThat(message.get()).isEqualTo((byte) 7);
             if (!reachable.contains(to)) {

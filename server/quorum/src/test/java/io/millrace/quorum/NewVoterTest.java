@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A new node follows the log first, and gets its vote once it has started.
 @Timeout(300)
@@ -75,6 +77,47 @@ final class NewVoterTest {
       quorum.commit("led by the new node");
       assertThat(quorum.leader().id()).isEqualTo(2);
       quorum.assertAllEqual();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNodeThatOnlyTheLeaderAcceptsGetsNoVote(boolean isOutgoing) throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.electAfter(Duration.ofSeconds(30));
+      Quorum leader = startAlone(quorum);
+      quorum.start(2, List.of());
+      leader.addVoter(SECOND, Deadline.NEVER);
+      quorum.start(3, List.of());
+      int from = isOutgoing ? 3 : 2;
+      int to = isOutgoing ? 2 : 3;
+      quorum.network.silence(from, to);
+
+      assertThatThrownBy(
+              () ->
+                  leader.addVoter(
+                      TestQuorum.voter(3), quorum.host.clock().deadlineIn(Duration.ofSeconds(3))))
+          .hasMessageContaining("node %d cannot reach node %d", from, to);
+      assertThat(leader.describe().voters()).hasSize(2);
+
+      quorum.network.heal();
+      leader.addVoter(TestQuorum.voter(3), Deadline.NEVER);
+      assertThat(leader.describe().voters()).hasSize(3);
+    }
+  }
+
+  @Test
+  void aNodeThatAdvertisesAnUnreachableAddressGetsNoVote() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      Quorum leader = startAlone(quorum);
+      quorum.network.move(2, ".private");
+      quorum.start(2, List.of());
+      quorum.network.move(2, "");
+
+      assertThatThrownBy(
+              () -> leader.addVoter(SECOND, quorum.host.clock().deadlineIn(Duration.ofSeconds(3))))
+          .hasMessageContainingAll("node2.private:9093", "Add CONTROLLER://node2:9093");
+      assertThat(leader.describe().voters()).hasSize(1);
     }
   }
 
