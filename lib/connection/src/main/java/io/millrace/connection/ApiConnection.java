@@ -100,6 +100,19 @@ public final class ApiConnection implements Closeable {
     return send(api, version, request, deadline).await();
   }
 
+  /// Like [#call], on a connection without other requests. Extends the deadline as [#receive] does.
+  ApiMessage download(ApiKey api, short version, ApiMessage request, Deadline deadline)
+      throws IOException {
+    PendingResponse response = send(api, version, request, deadline);
+    lock.lock();
+    try {
+      response.reads = frames.reads();
+    } finally {
+      lock.unlock();
+    }
+    return response.await();
+  }
+
   /// Returns the node's API versions, requesting them on the first call.
   public SupportedVersions versions(Deadline deadline) throws IOException {
     SupportedVersions known = versions;

@@ -124,6 +124,16 @@ public final class ConnectionPool implements Closeable {
     return finish(to, connection, () -> connection.call(request, deadline));
   }
 
+  /// Like `call`, for a response that may be large. The deadline is extended while its bytes
+  /// arrive.
+  public ApiMessage download(
+      Net.Endpoint from, ApiKey api, short version, ApiMessage request, Deadline deadline)
+      throws IOException {
+    ApiConnection reused = takeIdle(from);
+    ApiConnection connection = reused == null ? connect(from, deadline) : reused;
+    return finish(from, connection, () -> connection.download(api, version, request, deadline));
+  }
+
   /// Returns the API versions that a node supports.
   public SupportedVersions versions(Net.Endpoint of, Deadline deadline) throws IOException {
     ApiConnection reused = takeIdle(of);

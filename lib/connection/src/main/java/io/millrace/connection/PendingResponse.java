@@ -30,7 +30,7 @@ public final class PendingResponse {
 
   Deadline deadline;
 
-  /// In a stream: the reads of the connection when the deadline was set. Otherwise -1.
+  /// In a stream or download: the reads of the connection when the deadline was set. Otherwise -1.
   long reads = -1;
 
   boolean isAwaited;

@@ -2,6 +2,7 @@ package io.millrace.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
@@ -165,5 +166,26 @@ class ConnectionPoolTest {
               .isThrownBy(() -> call(pool))
               .withMessage("no more connections are opened: the pool is closed");
         });
+  }
+
+  @Test
+  void aDownloadOutlastsItsDeadlineOnlyWhileBytesArrive() {
+    FakeNode.simulate(
+        1,
+        SLOW,
+        (host, pool, node) -> {
+          node.trickle(Duration.ofSeconds(3));
+          assertThat(download(pool, host.clock().deadlineIn(Duration.ofSeconds(2))))
+              .isInstanceOf(MetadataResponse.class);
+
+          node.trickle(Duration.ofMinutes(1));
+          assertThatThrownBy(() -> download(pool, host.clock().deadlineIn(Duration.ofSeconds(2))))
+              .isInstanceOf(NoResponseException.class);
+        });
+  }
+
+  private static ApiMessage download(ConnectionPool pool, Deadline deadline) throws IOException {
+    return pool.download(
+        FakeNode.ADDRESS, ApiKey.METADATA, (short) 12, MetadataRequest.builder().build(), deadline);
   }
 }

@@ -13,6 +13,7 @@ import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ final class FakeNode {
   private final Net.Listener listener;
   private int connections;
   private int open;
+  private Duration pausePerByte = Duration.ZERO;
 
   /// A request as it was received.
   record Request(ApiKey api, short version, int correlationId, ApiMessage message) {
@@ -91,6 +93,11 @@ final class FakeNode {
     return connections;
   }
 
+  /// Writes responses byte by byte from now on.
+  void trickle(Duration pause) {
+    pausePerByte = pause;
+  }
+
   /// The number of open connections.
   int open() {
     return open;
@@ -132,6 +139,10 @@ final class FakeNode {
       if (answer == null) {
         connection.close();
         return;
+      }
+      while (pausePerByte.isPositive() && answer.remaining() > 1) {
+        connection.write(ByteBuffer.wrap(new byte[] {answer.get()}));
+        host.clock().sleep(pausePerByte);
       }
       connection.write(answer);
     }

@@ -61,7 +61,9 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
   /// is trusted only for so many polls.
   private static final int MAX_IDLE_POLLS = 10;
 
-  private static final int MAX_BYTES = 8 << 20;
+  /// Small enough that a broker behind a slow link makes progress before it counts as stalled.
+  private static final int MAX_BYTES = 1 << 20;
+
   private static final Backoff.Pauses PAUSES =
       new Backoff.Pauses(Duration.ofMillis(50), Duration.ofSeconds(1));
 

@@ -90,7 +90,7 @@ public final class QuorumLogs implements MetadataLogFactory {
         config.quorum().bootstrap(),
         (controller, request, deadline) ->
             (FollowMetadataResponse)
-                network.call(controller, ApiKey.FOLLOW_METADATA, (short) 0, request, deadline));
+                network.download(controller, ApiKey.FOLLOW_METADATA, (short) 0, request, deadline));
   }
 
   private static Opened voting(
