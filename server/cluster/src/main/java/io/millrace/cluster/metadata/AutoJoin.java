@@ -6,12 +6,14 @@ import io.millrace.connection.ExpectedNode;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
+import io.millrace.host.NotYetException;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.AddRaftVoterRequest;
 import io.millrace.protocol.message.AddRaftVoterResponse;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FollowMetadataRequest;
 import io.millrace.protocol.message.FollowMetadataResponse;
@@ -21,6 +23,7 @@ import io.millrace.quorum.Joining;
 import io.millrace.quorum.QuorumSettings;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -76,7 +79,16 @@ public final class AutoJoin implements Closeable {
     if (namesake != null) {
       // This node does not respond yet, so the address may even be the one in its own settings.
       network.expect(namesake, new ExpectedNode(null, id));
-      if (ask(namesake).filter(each -> each.clusterId().equals(clusterId)).isPresent()) {
+      VoterActivity.State state =
+          ask(namesake).filter(each -> each.clusterId().equals(clusterId)).isPresent()
+              ? VoterActivity.State.RUNNING
+              : askLeaderAbout(id);
+      if (state == VoterActivity.State.UNKNOWN) {
+        throw new NotYetException(
+            "no leader of the quorum says whether another voter %d runs at %s"
+                .formatted(id, namesake));
+      }
+      if (state == VoterActivity.State.RUNNING) {
         throw new IOException(
             "voter %d is running at %s. Give this node a node.id of its own, and empty its data directory"
                 .formatted(id, namesake));
@@ -96,6 +108,41 @@ public final class AutoJoin implements Closeable {
           id);
     }
     return outcome == ErrorCode.NONE || outcome == ErrorCode.VOTER_NOT_FOUND;
+  }
+
+  private VoterActivity.State askLeaderAbout(int id) throws InterruptedIOException {
+    var first = describeQuorum();
+    try {
+      host.clock().sleep(config.quorum().electionTimeout().plusSeconds(1));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while asking whether voter " + id + " runs");
+    }
+    var second = describeQuorum();
+    return first.isPresent() && second.isPresent()
+        ? VoterActivity.between(id, first.get(), second.get())
+        : VoterActivity.State.UNKNOWN;
+  }
+
+  private Optional<DescribeQuorumResponse.PartitionData> describeQuorum() {
+    for (Net.Endpoint controller : otherControllers()) {
+      try {
+        var response =
+            (DescribeQuorumResponse)
+                network.call(
+                    controller,
+                    ApiKey.DESCRIBE_QUORUM,
+                    (short) 1,
+                    VoterActivity.REQUEST,
+                    host.clock().deadlineIn(QUESTION_TIMEOUT));
+        if (response.errorCode() == ErrorCode.NONE.code()) {
+          return Optional.of(response.topics().getFirst().partitions().getFirst());
+        }
+      } catch (IOException e) {
+        LOG.debug("{} did not describe its quorum: {}", controller, e.getMessage());
+      }
+    }
+    return Optional.empty();
   }
 
   /// Starts asking the leader to add this node, if it is joining.
@@ -162,7 +209,10 @@ public final class AutoJoin implements Closeable {
   /// Logs a new reason for a refusal, and returns the error code.
   private short noteRefusal(AddRaftVoterResponse response) {
     String reason = String.valueOf(response.errorMessage());
-    if (response.errorCode() == ErrorCode.INVALID_VOTER_KEY.code() && !reason.equals(lastRefusal)) {
+    boolean hasReason =
+        response.errorCode() == ErrorCode.INVALID_VOTER_KEY.code()
+            || response.errorCode() == ErrorCode.REQUEST_TIMED_OUT.code();
+    if (hasReason && !reason.equals(lastRefusal)) {
       lastRefusal = reason;
       LOG.warn("The leader refuses this node as a voter: {}", reason);
     }
@@ -206,20 +256,23 @@ public final class AutoJoin implements Closeable {
     return controller.equals(new Net.Endpoint(self.host(), self.port()));
   }
 
-  /// Asks the other controllers in turn. Returns the first success, which is no error or
-  /// `harmless`; otherwise the most telling error.
-  private ErrorCode askLeader(
-      ApiKey api, ApiMessage request, ToIntFunction<ApiMessage> errorCode, ErrorCode harmless) {
-    // The leader need not be among the bootstrap servers.
+  /// The leader need not be among the bootstrap servers.
+  private Set<Net.Endpoint> otherControllers() {
     Map<Integer, Net.Endpoint> voters = findVoters();
     voters.remove(config.node().id());
     Set<Net.Endpoint> controllers = new LinkedHashSet<>(config.quorum().bootstrap());
     controllers.addAll(voters.values());
+    controllers.removeIf(this::isOwn);
+    return controllers;
+  }
+
+  /// Asks the other controllers in turn. Returns the first success, which is no error or
+  /// `harmless`; otherwise the most telling error.
+  private ErrorCode askLeader(
+      ApiKey api, ApiMessage request, ToIntFunction<ApiMessage> errorCode, ErrorCode harmless) {
+
     ErrorCode telling = ErrorCode.NOT_CONTROLLER;
-    for (Net.Endpoint controller : controllers) {
-      if (isOwn(controller)) {
-        continue;
-      }
+    for (Net.Endpoint controller : otherControllers()) {
       try {
         ApiMessage response =
             network.call(controller, api, (short) 0, request, host.clock().deadlineIn(ATTEMPT));
