@@ -29,19 +29,9 @@ final class IntactCopies {
     boolean isLeavingFenced = false;
     for (DescribeClusterBroker broker : client.cluster().brokers()) {
       isLeavingFenced |= broker.brokerId() == leaving && broker.isFenced();
-      try {
-        if (!broker.isFenced()) {
-          var address = new Net.Endpoint(broker.host(), broker.port());
-          DescribeLogDirsResponse response = client.logDirectories(address, BROKER_TIMEOUT);
-          copies.add(broker.brokerId(), response);
-          if (response.errorCode() != 0
-              || response.results().stream().anyMatch(each -> each.errorCode() != 0)) {
-            out.printf(UNKNOWN, broker.brokerId());
-          }
-        }
-      } catch (IOException e) {
-        // A broker that fails has to be drained too.
-        out.printf(UNKNOWN, broker.brokerId());
+      if (!broker.isFenced()) {
+        describe(client, broker, out)
+            .ifPresent(response -> copies.add(broker.brokerId(), response));
       }
     }
     if (copies.hasLosses()) {
@@ -72,9 +62,11 @@ final class IntactCopies {
   static void warnOfKeptRecords(ClusterOperations client, int leaving, PrintWriter out) {
     try {
       for (DescribeClusterBroker broker : client.cluster().brokers()) {
-        if (broker.brokerId() == leaving && !broker.isFenced()) {
-          var address = new Net.Endpoint(broker.host(), broker.port());
-          keptRecords(leaving, client.logDirectories(address, BROKER_TIMEOUT))
+        if (broker.brokerId() == leaving && broker.isFenced()) {
+          out.printf(UNKNOWN, leaving);
+        } else if (broker.brokerId() == leaving) {
+          describe(client, broker, out)
+              .flatMap(response -> keptRecords(leaving, response))
               .ifPresent(out::println);
         }
       }
@@ -82,6 +74,23 @@ final class IntactCopies {
       out.printf(UNKNOWN, leaving);
     }
     out.flush();
+  }
+
+  /// Only warns of a missing or incomplete response: a broker that fails has to be drained too.
+  private static Optional<DescribeLogDirsResponse> describe(
+      ClusterOperations client, DescribeClusterBroker broker, PrintWriter out) {
+    try {
+      var address = new Net.Endpoint(broker.host(), broker.port());
+      DescribeLogDirsResponse response = client.logDirectories(address, BROKER_TIMEOUT);
+      if (response.errorCode() != 0
+          || response.results().stream().anyMatch(each -> each.errorCode() != 0)) {
+        out.printf(UNKNOWN, broker.brokerId());
+      }
+      return Optional.of(response);
+    } catch (IOException e) {
+      out.printf(UNKNOWN, broker.brokerId());
+      return Optional.empty();
+    }
   }
 
   static Optional<String> keptRecords(int broker, DescribeLogDirsResponse response) {
