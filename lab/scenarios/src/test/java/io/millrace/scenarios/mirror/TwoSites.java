@@ -1,6 +1,7 @@
 package io.millrace.scenarios.mirror;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
@@ -21,6 +22,7 @@ import io.millrace.simulator.Simulation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 
@@ -128,6 +130,7 @@ abstract class TwoSites {
 
   /// Leaves a transaction open at the source.
   void openTransaction() {
+    AtomicBoolean hasBegun = new AtomicBoolean();
     SimulatedHost host = simulation.host("transactions");
     host.tasks()
         .start(
@@ -142,9 +145,11 @@ abstract class TwoSites {
                               .run(
                                   transaction -> {
                                     var _ = transaction.send(client.topic("a"), "k", "open");
+                                    hasBegun.set(true);
                                     host.clock().sleep(Duration.ofHours(1));
                                   }));
             });
     pass(3);
+    assertThat(hasBegun).as("the transaction has begun").isTrue();
   }
 }
