@@ -230,6 +230,7 @@ public final class BrokerServer {
     DisksPart health = new DisksPart(node, disks, broker, partitions, connections::closeClients);
     disksPart = health;
     MembershipPart membership = new MembershipPart(node, controller, broker);
+    security.awaitAcls(connections::controllerPrincipal, membership::hasCaughtUp);
     parts.addAll(List.of(connections, health, membership));
 
     parts.forEach(controller.runtime()::addListener);

@@ -157,6 +157,11 @@ final class ConnectionsPart implements Part, Tunnels.LocalServer {
     return server.shortage(node.config().network().interBroker());
   }
 
+  /// The principal that other controllers see for this node; empty without a controller listener.
+  Optional<Principal> controllerPrincipal() {
+    return listeners.controllers().stream().findFirst().map(Listeners.Bound::ownPrincipal);
+  }
+
   Authentication authentication() {
     return authentication;
   }

@@ -21,6 +21,7 @@ final class MembershipPart implements Part {
   private final Node node;
   private final ControllerPart controller;
   private final Optional<ControllerRegistrar> registrar;
+  private volatile boolean hasCaughtUp;
   private final Optional<BrokerLifecycle> broker;
 
   MembershipPart(Node node, ControllerPart controller, Optional<BrokerLifecycle> broker) {
@@ -51,9 +52,18 @@ final class MembershipPart implements Part {
     if (broker.isPresent()) {
       broker.get().start();
       broker.get().awaitServing();
+      hasCaughtUp = true;
       awaitAdministrator();
       node.settings().warnOfOverridden(controller.metadata().committed());
     }
+  }
+
+  /// Whether this node has had all metadata from before its start.
+  boolean hasCaughtUp() {
+    if (!hasCaughtUp && registrar.filter(ControllerRegistrar::isRegistered).isPresent()) {
+      hasCaughtUp = true;
+    }
+    return hasCaughtUp;
   }
 
   /// Whether the active controller has accepted this process in all its roles.

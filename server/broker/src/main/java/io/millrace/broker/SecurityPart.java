@@ -8,6 +8,7 @@ import io.millrace.config.NetworkConfig;
 import io.millrace.config.PrincipalMappingRules;
 import io.millrace.listeners.access.Authorizer;
 import io.millrace.listeners.login.NodeCredentials;
+import io.millrace.listeners.login.Principal;
 import io.millrace.listeners.pages.PageAccess;
 import io.millrace.listeners.pages.WebPasswords;
 import io.millrace.listeners.pages.WebTokens;
@@ -19,6 +20,8 @@ import io.millrace.metadata.config.Config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// Authorization on a node: the authorizer, the access to the HTTP pages, and the APIs that
 /// describe users, ACLs, quotas and delegation tokens.
@@ -58,6 +61,12 @@ final class SecurityPart implements Part {
   /// Returns the handlers of routes, each behind its guard if ACLs are on.
   List<ApiHandler<?>> protect(List<Route<?>> all) {
     return all.stream().<ApiHandler<?>>map(route -> route.protect(authorizer)).toList();
+  }
+
+  /// Only a controller listener accepts requests before the node has the metadata.
+  void awaitAcls(Supplier<Optional<Principal>> ownPrincipal, BooleanSupplier areLoaded) {
+    authorizer.ifPresent(
+        acls -> ownPrincipal.get().ifPresent(own -> acls.awaitAcls(own, areLoaded)));
   }
 
   Optional<Authorizer> authorizer() {

@@ -2,8 +2,12 @@ package io.millrace.listeners;
 
 import io.millrace.config.BrokerConfig;
 import io.millrace.config.Listener;
+import io.millrace.config.ListenerSecurity;
+import io.millrace.config.SaslSettings;
 import io.millrace.host.Net;
+import io.millrace.listeners.login.Principal;
 import io.millrace.security.tls.Tls;
+import io.millrace.security.tls.TlsSettings;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,6 +26,33 @@ public final class Listeners implements Closeable {
   public record Bound(Listener settings, Net.Listener socket, Optional<Tls> tls) {
     public String name() {
       return settings.name();
+    }
+
+    /// The principal that this node has at the same listener of another node.
+    public Principal ownPrincipal() {
+      ListenerSecurity security = settings.security();
+      if (security.sasl().isPresent()) {
+        SaslSettings sasl = security.sasl().get();
+        return sasl.ownUser()
+            .or(
+                () ->
+                    sasl.kerberos()
+                        .flatMap(
+                            each ->
+                                each.service().ownUser().map(each.userPrefix().orElse("")::concat)))
+            .map(Principal::user)
+            .orElse(Principal.ANONYMOUS);
+      }
+      boolean asksForCertificates =
+          security
+              .tls()
+              .filter(each -> each.clients() != TlsSettings.ClientCertificates.NONE)
+              .isPresent();
+      return tls.filter(_ -> asksForCertificates)
+          .flatMap(Tls::subject)
+          .flatMap(security.names()::find)
+          .map(Principal::user)
+          .orElse(Principal.ANONYMOUS);
     }
   }
 

@@ -182,6 +182,13 @@ public final class Tls {
     return new TlsNet(plain, this, new TlsWork(tasks.newLane(tasks.processors()), tasks::giveWay));
   }
 
+  /// The subject of this side's certificate.
+  public Optional<String> subject() {
+    return context().chains().stream()
+        .findFirst()
+        .map(chain -> chain.getFirst().getSubjectX500Principal().getName());
+  }
+
   /// When this side's certificate expires.
   public Optional<Instant> expiry() {
     return context().expiry();

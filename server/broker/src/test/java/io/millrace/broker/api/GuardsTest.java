@@ -41,6 +41,8 @@ import io.millrace.protocol.message.MetadataResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -284,5 +286,30 @@ final class GuardsTest {
     assertThat(rights.allowsOnAny(Operation.WRITE, ResourceType.TOPIC)).isTrue();
     allow(2, Operation.WRITE, "*");
     assertThat(rights.allowsOnAny(Operation.WRITE, ResourceType.TOPIC)).isFalse();
+  }
+
+  @Test
+  void aclsThatAreNotLoadedYetDoNotCountAsAbsent() {
+    Config open =
+        ServerProperties.builder()
+            .set("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+            .set("allow.everyone.if.no.acl.found=true")
+            .set("super.users=User:node")
+            .build()
+            .config();
+    Authorizer starting = Authorizer.of(open, () -> image, _ -> {}, host.clock()).orElseThrow();
+    AtomicBoolean areLoaded = new AtomicBoolean();
+    Predicate<String> isAllowed =
+        user ->
+            starting
+                .of(Principal.user(user), "10.0.0.1")
+                .authorizeOnCluster(Operation.CLUSTER_ACTION);
+
+    starting.awaitAcls(Principal.user("unlisted"), areLoaded::get);
+    assertThat(isAllowed).accepts("unlisted");
+    starting.awaitAcls(Principal.user("node"), areLoaded::get);
+    assertThat(isAllowed).accepts("node").rejects("bob");
+    areLoaded.set(true);
+    assertThat(isAllowed).accepts("bob");
   }
 }

@@ -14,6 +14,7 @@ import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.identity.Memberships;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,8 @@ public final class Authorizer {
       this(rules, new AclIndex(rules.byId().values()));
     }
   }
+
+  private volatile BooleanSupplier hasLoadedAcls = () -> true;
 
   private volatile Version version = new Version(ClusterImage.EMPTY);
 
@@ -88,6 +91,20 @@ public final class Authorizer {
   /// Whether the settings turn ACLs on.
   public static boolean isConfigured(Config settings) {
     return !settings.get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank();
+  }
+
+  /// Suspends `allow.everyone.if.no.acl.found` until this node has the ACLs. That is possible only
+  /// if the nodes are super users, because the ACLs arrive in their requests.
+  ///
+  /// @param node the principal with which this node calls other controllers
+  public void awaitAcls(Principal node, BooleanSupplier areLoaded) {
+    if (superUser(node).isPresent()) {
+      hasLoadedAcls = areLoaded;
+    } else if (isOpenWithoutRules) {
+      LOG.warn(
+          "allow.everyone.if.no.acl.found opens the controller listener to all its users until this node has loaded the ACLs. To prevent that, add all nodes to super.users; this one is {}",
+          node);
+    }
   }
 
   /// Returns the permissions of a request's sender.
@@ -166,8 +183,10 @@ public final class Authorizer {
     if (principal.hasNodeRights() || superUsers.find(requester).isPresent()) {
       return true;
     }
+    // Read before the ACLs, which may be loading.
+    boolean isOpen = isOpenWithoutRules && hasLoadedAcls.getAsBoolean();
     AclIndex.Found found = index().find(requester, operation, type, name);
-    return found.isAllowed() || (isOpenWithoutRules && !found.hasAcls());
+    return found.isAllowed() || (isOpen && !found.hasAcls());
   }
 
   boolean allowsSomewhere(
