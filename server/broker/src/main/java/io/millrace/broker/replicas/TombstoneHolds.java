@@ -155,7 +155,7 @@ public final class TombstoneHolds implements ReplicaHook, Closeable {
           name,
           broker,
           offset < 0
-              ? "which does not tell how far it has compacted. It needs this version, and this broker needs DESCRIBE on the cluster"
+              ? "which does not tell how far it has compacted. It has to be reachable and run this version, and this broker needs DESCRIBE on the cluster"
               : "which has compacted later or not yet. If its cleaner runs, max.compaction.lag.ms limits that");
     }
   }

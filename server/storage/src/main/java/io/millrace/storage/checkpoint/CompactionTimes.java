@@ -44,8 +44,8 @@ public final class CompactionTimes {
     this.file = log.resolve(FILE);
   }
 
-  /// A replica that leaves may have served old values until then, and cannot be asked any more. So
-  /// the whole log counts as compacted only when `current` has lost an id.
+  /// Restarts the expiry of all tombstones whenever `current` loses an id. That replica may have
+  /// served old values until it left, and cannot be asked any more.
   public void watchReplicas(Supplier<List<Integer>> current) {
     replicas = current;
   }
