@@ -16,6 +16,10 @@ final class Network {
   private final Trace trace;
   private final Map<String, SimulatedNet> nets = new HashMap<>();
   private final Map<String, Link> links = new TreeMap<>();
+
+  /// An index, because every message looks its link up. It has no order, and is never iterated.
+  private final Map<String, Map<String, Link>> linksBySender = new HashMap<>();
+
   private long nextConnection;
 
   Network(Seed seed, Scheduler scheduler, Trace trace) {
@@ -33,6 +37,12 @@ final class Network {
   }
 
   Link link(String from, String to) {
+    return linksBySender
+        .computeIfAbsent(from, _ -> new HashMap<>())
+        .computeIfAbsent(to, _ -> addLink(from, to));
+  }
+
+  private Link addLink(String from, String to) {
     return links.computeIfAbsent(from + ">" + to, name -> new Link(name, from.equals(to)));
   }
 

@@ -51,6 +51,10 @@ final class Site implements Metadata {
   /// Each version of `server.properties` that a node may be running with.
   private final List<Config> files = new ArrayList<>();
 
+  /// The files with the dynamic settings, cached because the ledger asks at every step.
+  private List<Config> brokerConfigs = List.of();
+
+  private List<?> brokerConfigsSource = List.of();
   private long aheadMs;
   private long behindMs;
 
@@ -149,12 +153,13 @@ final class Site implements Metadata {
 
   @Override
   public List<Config> configs(ClusterImage image, String topic) {
-    return files.stream()
-        .map(
-            file ->
-                TopicConfigs.effective(
-                    SharedSettings.ofAllBrokers(file, image),
-                    image.config(ConfigResource.topic(topic))))
+    var versions = List.of(List.copyOf(files), image.config(ConfigResource.ALL_BROKERS));
+    if (!versions.equals(brokerConfigsSource)) {
+      brokerConfigsSource = versions;
+      brokerConfigs = files.stream().map(file -> SharedSettings.ofAllBrokers(file, image)).toList();
+    }
+    return brokerConfigs.stream()
+        .map(each -> TopicConfigs.effective(each, image.config(ConfigResource.topic(topic))))
         .toList();
   }
 

@@ -28,7 +28,9 @@ import java.util.stream.Collectors;
 ///   time.
 /// - `ticket-TICKET`: stands for a manifest in a cluster without a backup.
 /// - `reader-ARCHIVE-TIME`: another history of the cluster still needs objects of this archive.
-record ManifestListing(Uuid archive, List<Store.Entry> entries) {
+///
+/// @param names the parsed keys of the manifests among `entries`
+record ManifestListing(Uuid archive, List<Store.Entry> entries, Map<String, Manifest.Name> names) {
   /// How long the key of a reader counts.
   static final Duration READER_LEASE = Duration.ofMinutes(30);
 
@@ -45,7 +47,15 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries) {
     List<Store.Entry> entries = new ArrayList<>();
     bucket.list(Keys.manifests(archive), entries::addAll);
     entries.sort(Comparator.comparing(Store.Entry::key));
-    return new ManifestListing(archive, entries);
+    Map<String, Manifest.Name> names = new HashMap<>();
+    for (Store.Entry each : entries) {
+      Manifest.Name.in(each.key()).ifPresent(name -> names.put(each.key(), name));
+    }
+    return new ManifestListing(archive, entries, names);
+  }
+
+  private Optional<Manifest.Name> nameOf(Store.Entry entry) {
+    return Optional.ofNullable(names.get(entry.key()));
   }
 
   static String ticketKey(Uuid archive, Ticket ticket) {
@@ -71,7 +81,7 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries) {
   boolean hasForeign(ClusterImage image) {
     for (Store.Entry entry : entries) {
       Matcher key = Keys.lastPart(TICKET, entry.key());
-      Optional<Manifest.Name> name = Manifest.Name.in(entry.key());
+      Optional<Manifest.Name> name = nameOf(entry);
       Ticket ticket =
           key.matches() ? Ticket.in(key, 1) : name.map(Manifest.Name::ticket).orElse(Ticket.NONE);
       if (ticket.equals(Ticket.NONE)
@@ -95,7 +105,7 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries) {
   List<Manifest> usable() {
     SortedMap<Manifest.Name, List<Store.Entry>> keys = new TreeMap<>(BY_AGE);
     for (Store.Entry entry : entries) {
-      Manifest.Name.in(entry.key())
+      nameOf(entry)
           .ifPresent(name -> keys.computeIfAbsent(name, _ -> new ArrayList<>()).add(entry));
     }
     long floor = highest(FLOOR);
@@ -119,8 +129,7 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries) {
   /// Raises the floor, and then deletes the other manifests, and all keys that are outdated.
   void keepOnly(List<Manifest> kept, long floor, Bucket bucket, long nowMs)
       throws IOException, InterruptedException {
-    boolean hasManifests =
-        entries.stream().anyMatch(each -> Manifest.Name.in(each.key()).isPresent());
+    boolean hasManifests = !names.isEmpty();
     if (floor > highest(FLOOR) && hasManifests) {
       bucket.put(Keys.manifests(archive) + "floor-" + floor, ByteBuffer.allocate(1));
     }
@@ -131,7 +140,7 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries) {
         entries.stream()
             .filter(
                 each ->
-                    (Manifest.Name.in(each.key()).isPresent() && !staying.contains(each.key()))
+                    (nameOf(each).isPresent() && !staying.contains(each.key()))
                         || isBelow(FLOOR, each, lowestFloor)
                         || isBelow(TICKET, each, lowestTicket)
                         || isBelow(READER, each, nowMs - READER_LEASE.toMillis()))
