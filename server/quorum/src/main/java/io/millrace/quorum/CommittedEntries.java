@@ -74,6 +74,22 @@ final class CommittedEntries {
     }
   }
 
+  /// The engine takes the voters from every chunk of a snapshot, even from one that it refuses. A
+  /// late chunk would undo the changes since. It also forces a file each time, so the chunks
+  /// between the first and the last lose their voters too.
+  static InstallSnapshotRequestProto withoutStaleVoters(
+      RaftServer.Division division, InstallSnapshotRequestProto request) {
+    long ownIndex = division.getRaftConf().getLogEntryIndex();
+    boolean isStale =
+        request.getLeaderTerm() < division.getInfo().getCurrentTerm()
+            || (request.getLastRaftConfigurationLogEntryProto().getIndex() < ownIndex
+                && ownIndex <= division.getRaftLog().getLastCommittedIndex());
+    var chunk = request.getSnapshotChunk();
+    return isStale || (chunk.getRequestIndex() > 0 && !chunk.getDone())
+        ? request.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
+        : request;
+  }
+
   /// Whether two committed entries cannot be in the same log, in which terms never decrease.
   static boolean isFork(TermIndex one, TermIndex other) {
     return (one.getIndex() <= other.getIndex() && one.getTerm() > other.getTerm())

@@ -102,10 +102,15 @@ final class EngineLog {
     for (String name : replaced) {
       QuorumDirectory.delete(disk, directory.resolve(name)); // G
     }
-    if (disk.exists(directory.resolve(RECEIVED))) {
-      QuorumDirectory.delete(disk, directory.resolve(RECEIVED)); // G
-    }
+    deleteUnfinishedSnapshots(disk, directory); // G
     disk.forceDirectory(directory);
+  }
+
+  /// The engine keeps what it has received in each interrupted transfer.
+  static void deleteUnfinishedSnapshots(Disk disk, Path directory) throws IOException {
+    if (disk.exists(directory.resolve(RECEIVED))) {
+      QuorumDirectory.delete(disk, directory.resolve(RECEIVED));
+    }
   }
 
   private long mendSegments() throws IOException {

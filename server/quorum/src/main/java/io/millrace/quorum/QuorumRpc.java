@@ -40,6 +40,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -429,17 +430,19 @@ final class QuorumRpc implements RaftServerRpc {
 
   private InstallSnapshotReplyProto receiveSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
-    if (request.hasSnapshotChunk() && request.getSnapshotChunk().getRequestIndex() == 0) {
-      appending.lock();
-      try {
-        wiring.beforeSnapshot(request);
-      } finally {
-        appending.unlock();
-      }
-    }
     installing.lock();
     try {
-      return server.installSnapshot(request);
+      if (request.hasSnapshotChunk() && request.getSnapshotChunk().getRequestIndex() == 0) {
+        appending.lock();
+        try {
+          wiring.beforeSnapshot(request);
+        } finally {
+          appending.unlock();
+        }
+      }
+      var group = ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
+      return server.installSnapshot(
+          CommittedEntries.withoutStaleVoters(server.getDivision(group), request));
     } finally {
       installing.unlock();
     }

@@ -228,6 +228,10 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public void beforeSnapshot(InstallSnapshotRequestProto request) throws IOException {
+      if (request.getLeaderTerm() >= division().getInfo().getCurrentTerm()) {
+        EngineLog.deleteUnfinishedSnapshots(
+            host.disk(), settings.directory().resolve(settings.groupId().toString()));
+      }
       ReplacedMetadata replaced = new ReplacedMetadata(host.disk(), settings);
       CommittedEntries.beforeSnapshot(
           division(), shadow.committedIndex(), request, replaced, this::fail);

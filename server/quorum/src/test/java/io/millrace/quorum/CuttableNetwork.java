@@ -10,9 +10,11 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -38,6 +40,7 @@ final class CuttableNetwork {
   private final Set<Link> silent = ConcurrentHashMap.newKeySet();
   private final AtomicInteger unansweredCount = new AtomicInteger();
   private final AtomicInteger snapshotCount = new AtomicInteger();
+  private final AtomicReference<@Nullable ByteBuffer> firstChunk = new AtomicReference<>();
   private volatile boolean losesEntries;
   private volatile boolean refusesParts;
   private volatile int withoutNotes = -1;
@@ -164,11 +167,17 @@ final class CuttableNetwork {
     return snapshotCount.get();
   }
 
+  /// The first snapshot chunk that was sent.
+  ByteBuffer firstChunk() {
+    return copy(Objects.requireNonNull(firstChunk.get()));
+  }
+
   /// The transport of node `from`.
   QuorumTransport from(int from) {
     return (Voter to, ByteBuffer message, Deadline deadline) -> {
       if (RpcMessage.kind(message) == RpcMessage.INSTALL_SNAPSHOT) {
         snapshotCount.incrementAndGet();
+        firstChunk.compareAndSet(null, copy(message));
       }
       pass(from, to.nodeId());
       if (RpcMessage.kind(message) == RpcMessage.REQUEST_VOTE

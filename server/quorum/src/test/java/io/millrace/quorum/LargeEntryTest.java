@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @Tag("slow")
 final class LargeEntryTest {
-  private static final int BYTES_PER_SECOND = 400_000;
+  private static final int BYTES_PER_SECOND = 600_000;
 
   @ParameterizedTest
   @ValueSource(ints = {2, 10_000})
@@ -22,7 +22,7 @@ final class LargeEntryTest {
       throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, entriesBetweenSnapshots)) {
       quorum.start(1, TestQuorum.voters(1));
-      quorum.commit("large", 40, 30_000);
+      quorum.commit("large", 70, 30_000);
       for (int i = 0; i < 5; i++) {
         quorum.commit("small" + i);
       }
@@ -41,7 +41,7 @@ final class LargeEntryTest {
       quorum.startAll(1, 2, 3);
       quorum.network.limitTo(2L * BYTES_PER_SECOND);
 
-      quorum.commit("large", 80, 30_000);
+      quorum.commit("large", 120, 30_000);
 
       quorum.assertAllEqual();
     }
