@@ -144,8 +144,12 @@ record Candidates(
       }
       clock.sleep(QuorumRpc.RETRY_PAUSE);
     }
-    // The command `add-voter` repeats its request upon these words.
-    throw new CommandFailedException(
+    throw stillStarting(node);
+  }
+
+  /// The command `add-voter` repeats its request upon these words.
+  static CommandFailedException stillStarting(Voter node) {
+    return new CommandFailedException(
         ErrorCode.REQUEST_TIMED_OUT,
         "Node %d has not finished its start, and has no vote yet. Its log says what it waits for"
             .formatted(node.nodeId()));

@@ -26,6 +26,11 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
     List<Voter> responding() throws CommandFailedException;
   }
 
+  /// Whether a ping that gets no response would end before the deadline.
+  boolean hasTime(Deadline deadline) {
+    return deadline.remainingNanos(clock.nanos()) >= TIMEOUT.plus(QuorumRpc.RETRY_PAUSE).toNanos();
+  }
+
   /// Waits until the node and the running voters reach each other.
   void await(Voter node, OtherVoters others, Deadline deadline)
       throws CommandFailedException, InterruptedException {
@@ -39,8 +44,7 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
         return;
       } catch (IOException e) {
         // The reason has to reach the client before its own timeout.
-        if (deadline.remainingNanos(clock.nanos())
-            < TIMEOUT.plus(QuorumRpc.RETRY_PAUSE).toNanos()) {
+        if (!hasTime(deadline)) {
           String reason = "Node %d has no vote yet: %s".formatted(node.nodeId(), e.getMessage());
           LOG.warn(reason);
           throw new CommandFailedException(ErrorCode.REQUEST_TIMED_OUT, reason);
@@ -51,12 +55,12 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
   }
 
   private void checkLink(Voter from, Voter to) throws IOException, InterruptedException {
-    ByteBuffer response =
-        transport.call(
-            from,
-            RpcMessage.of(RpcMessage.PROBE, Peers.encode(to)),
-            clock.deadlineIn(TIMEOUT.plusSeconds(1)));
     try {
+      ByteBuffer response =
+          transport.call(
+              from,
+              RpcMessage.of(RpcMessage.PROBE, Peers.encode(to)),
+              clock.deadlineIn(TIMEOUT.plusSeconds(1)));
       if (!RpcMessage.isUnknownKind(response)) {
         var _ = RpcMessage.answered(response);
       }

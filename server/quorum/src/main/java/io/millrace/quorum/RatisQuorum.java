@@ -234,6 +234,9 @@ final class RatisQuorum implements Quorum {
       admission.check(response.candidate());
       if (!response.candidate().isReady()) {
         observeUntilReady(voter, response.candidate(), deadline);
+        if (!links.hasTime(deadline)) {
+          throw Candidates.stillStarting(voter);
+        }
       }
       links.await(voter, this::respondingFollowers, deadline);
       replaceObserver(voter, now -> now.withVoter(voter), deadline);

@@ -53,6 +53,7 @@ public final class AutoJoin implements Closeable {
   private static final Duration PAUSE = Duration.ofMillis(500);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int ATTEMPTS_PER_WARNING = 20;
+  private static final int MAX_OBSERVATIONS = 20;
 
   private final Host host;
   private final BrokerConfig config;
@@ -110,7 +111,19 @@ public final class AutoJoin implements Closeable {
     return outcome == ErrorCode.NONE || outcome == ErrorCode.VOTER_NOT_FOUND;
   }
 
+  /// Outlasts an election: this node may have been the leader a moment ago.
   private VoterActivity.State askLeaderAbout(int id) throws InterruptedIOException {
+    VoterActivity.State state = observe(id);
+    for (int attempt = 1;
+        state == VoterActivity.State.UNKNOWN && attempt < MAX_OBSERVATIONS;
+        attempt++) {
+      LOG.info("Waiting for a leader to say whether another voter {} runs", id);
+      state = observe(id);
+    }
+    return state;
+  }
+
+  private VoterActivity.State observe(int id) throws InterruptedIOException {
     var first = describeQuorum();
     try {
       host.clock().sleep(config.quorum().electionTimeout().plusSeconds(1));
@@ -209,12 +222,15 @@ public final class AutoJoin implements Closeable {
   /// Logs a new reason for a refusal, and returns the error code.
   private short noteRefusal(AddRaftVoterResponse response) {
     String reason = String.valueOf(response.errorMessage());
-    boolean hasReason =
-        response.errorCode() == ErrorCode.INVALID_VOTER_KEY.code()
-            || response.errorCode() == ErrorCode.REQUEST_TIMED_OUT.code();
-    if (hasReason && !reason.equals(lastRefusal)) {
+    boolean isRefused = response.errorCode() == ErrorCode.INVALID_VOTER_KEY.code();
+    boolean isDelayed = response.errorCode() == ErrorCode.REQUEST_TIMED_OUT.code();
+    if ((isRefused || isDelayed) && !reason.equals(lastRefusal)) {
       lastRefusal = reason;
-      LOG.warn("The leader refuses this node as a voter: {}", reason);
+      if (isRefused) {
+        LOG.warn("The leader refuses this node as a voter: {}", reason);
+      } else {
+        LOG.info("The leader has not made this node a voter yet: {}", reason);
+      }
     }
     return response.errorCode();
   }
