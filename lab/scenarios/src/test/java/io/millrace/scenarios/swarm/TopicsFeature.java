@@ -46,7 +46,7 @@ final class TopicsFeature implements Feature {
         onTopic(
             "set retention.bytes",
             (client, topic) ->
-                set(world, client, topic, "retention.bytes", dice.any("-1", "-1", "20000"))),
+                set(world, client, topic, "retention.bytes", dice.any("-1", "3000", "20000"))),
         onTopic("trim", this::trim),
         onTopic("delete", this::delete),
         onTopic("add partitions", this::grow),
