@@ -299,11 +299,7 @@ final class GuardsTest {
             .config();
     Authorizer starting = Authorizer.of(open, () -> image, _ -> {}, host.clock()).orElseThrow();
     AtomicBoolean areLoaded = new AtomicBoolean();
-    Predicate<String> isAllowed =
-        user ->
-            starting
-                .of(Principal.user(user), "10.0.0.1")
-                .authorizeOnCluster(Operation.CLUSTER_ACTION);
+    Predicate<String> isAllowed = user -> !starting.mustWait(Principal.user(user));
 
     starting.awaitAcls(Principal.user("unlisted"), areLoaded::get);
     assertThat(isAllowed).accepts("unlisted");

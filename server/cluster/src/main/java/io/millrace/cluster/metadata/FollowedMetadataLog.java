@@ -260,7 +260,9 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
   private boolean isForeign(FollowMetadataResponse response) {
     String ours = clusterId;
     return response.errorCode() == ErrorCode.INCONSISTENT_CLUSTER_ID.code()
-        || (ours != null && !ours.equals(response.clusterId()));
+        || (response.errorCode() == ErrorCode.NONE.code()
+            && ours != null
+            && !ours.equals(response.clusterId()));
   }
 
   private String foreign(FollowMetadataResponse response) {

@@ -93,8 +93,9 @@ public final class Authorizer {
     return !settings.get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank();
   }
 
-  /// Suspends `allow.everyone.if.no.acl.found` until this node has the ACLs. That is possible only
-  /// if the nodes are super users, because the ACLs arrive in their requests.
+  /// Admits only super users until this node has the ACLs, as Kafka does. Otherwise
+  /// `allow.everyone.if.no.acl.found` would admit all. That is possible only if the nodes are super
+  /// users, because the ACLs arrive in their requests.
   ///
   /// @param node the principal with which this node calls other controllers
   public void awaitAcls(Principal node, BooleanSupplier areLoaded) {
@@ -105,6 +106,18 @@ public final class Authorizer {
           "allow.everyone.if.no.acl.found opens the controller listener to all its users until this node has loaded the ACLs. To prevent that, add all nodes to super.users; this one is {}",
           node);
     }
+  }
+
+  /// Whether the sender has to try again when this node has the ACLs. A denial would end a broker.
+  public boolean mustWait(Principal principal) {
+    if (!isOpenWithoutRules || hasLoadedAcls.getAsBoolean() || superUser(principal).isPresent()) {
+      return false;
+    }
+    String line =
+        "%s has to wait until this node has loaded the ACLs. If it is a controller, add it to super.users, or they may never arrive"
+            .formatted(principal);
+    refusals.log(line, line);
+    return true;
   }
 
   /// Returns the permissions of a request's sender.
@@ -183,10 +196,9 @@ public final class Authorizer {
     if (principal.hasNodeRights() || superUsers.find(requester).isPresent()) {
       return true;
     }
-    // Read before the ACLs, which may be loading.
-    boolean isOpen = isOpenWithoutRules && hasLoadedAcls.getAsBoolean();
+
     AclIndex.Found found = index().find(requester, operation, type, name);
-    return found.isAllowed() || (isOpen && !found.hasAcls());
+    return found.isAllowed() || (isOpenWithoutRules && !found.hasAcls());
   }
 
   boolean allowsSomewhere(

@@ -13,6 +13,9 @@ record GuardedHandler<Q extends ApiMessage>(
     ApiHandler<Q> handler, Guard<Q> guard, Authorizer authorizer) implements HandlerDecorator<Q> {
   @Override
   public Reply handle(Q request, RequestContext context) throws IOException, InterruptedException {
+    if (authorizer.mustWait(context.caller().principal())) {
+      return new Reply.Close("this node has not loaded the ACLs yet");
+    }
     return guard.handle(
         new Guard.Call<>(request, context, authorizer.of(context.caller()), handler));
   }
