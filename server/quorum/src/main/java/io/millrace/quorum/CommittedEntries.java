@@ -9,9 +9,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
-/// Protects a voter's log from a majority that has continued from a backup. The engine forgets its
-/// commit index at a restart, so it would let their leader replace the only copy of committed
-/// entries. [Witnesses] would then find no difference to report.
+/// Protects a voter's log from a majority that has continued from a backup. That majority must not
+/// replace the only copy of committed entries, or [Witnesses] would find no difference to report.
 final class CommittedEntries {
   private CommittedEntries() {}
 

@@ -106,6 +106,10 @@ final class FollowerDelivery {
     }
   }
 
+  boolean hasEnded() {
+    return end.isDone();
+  }
+
   /// Delivers the remaining events, and ends the task.
   void stop() {
     events.finish();

@@ -444,7 +444,8 @@ public final class RatisMetadataLog implements MetadataLog {
       throw new InterruptedIOException("interrupted while waiting for the other voters");
     }
     Path engine = settings.directory().resolve(settings.groupId().toString());
-    shadow.checkLog(EngineLog.repair(host.disk(), engine, shadow.committedIndex()));
+    long committed = shadow.committedIndex();
+    shadow.checkLog(EngineLog.repair(host.disk(), engine, committed));
     FollowerDelivery newHandOver = new FollowerDelivery(follower);
     Leader newLeader = new Leader(host, newHandOver, callbacks);
     LogStateMachine machine =
@@ -471,6 +472,10 @@ public final class RatisMetadataLog implements MetadataLog {
       built.start();
       RaftLog log = division().getRaftLog();
       shadow.checkLog(Math.max(log.getNextIndex() - 1, log.getSnapshotIndex()));
+      // The engine forgets its commit index. Until a leader has logged in, this node would have
+      // only
+      // the users and ACLs of its last snapshot.
+      var _ = log.updateCommitIndex(committed, division().getInfo().getCurrentTerm(), false);
     } catch (IOException | RuntimeException e) {
       halt();
       throw e instanceof IOException failure
@@ -489,6 +494,7 @@ public final class RatisMetadataLog implements MetadataLog {
         host.tasks().startDedicated("metadata-witness", () -> witnesses.run(() -> isOpen));
     membership.review();
     try {
+      started.awaitApplied(committed, host.clock(), () -> isClosing || newHandOver.hasEnded());
       newHandOver.pass();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

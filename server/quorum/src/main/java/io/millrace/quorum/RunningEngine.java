@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
@@ -196,5 +197,16 @@ final class RunningEngine {
         allowed
             ? LeaderElectionManagementRequest.newResume(client, id(), group, callId)
             : LeaderElectionManagementRequest.newPause(client, id(), group, callId));
+  }
+
+  /// Waits until the state machine has got the committed entry `index`, or will get no more.
+  void awaitApplied(long index, Clock clock, BooleanSupplier hasEnded)
+      throws IOException, InterruptedException {
+    RaftServer.Division division = division();
+    while (division.getInfo().getLastAppliedIndex()
+            < Math.min(index, division.getRaftLog().getLastCommittedIndex())
+        && !hasEnded.getAsBoolean()) {
+      clock.sleep(Duration.ofMillis(5));
+    }
   }
 }

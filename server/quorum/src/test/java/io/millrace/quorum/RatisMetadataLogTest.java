@@ -208,6 +208,21 @@ class RatisMetadataLogTest {
     }
   }
 
+  /// It needs the stored users and ACLs to accept a leader.
+  @Test
+  void aRestartedVoterHasItsCommittedRecordsWithoutALeader() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.startAll(1, 2, 3);
+      quorum.awaitEverywhere(quorum.commit("a new password"));
+      List<String> before = quorum.node(1).recorder().names();
+      quorum.stop(1);
+      quorum.kill(2);
+      quorum.kill(3);
+
+      assertThat(quorum.start(1, TestQuorum.voters(1, 2, 3)).recorder().names()).isEqualTo(before);
+    }
+  }
+
   /// A megabyte a second, so the backlog takes several times the timeout of a small request.
   @Test
   void aVoterCatchesUpOverASlowLink() throws Exception {
