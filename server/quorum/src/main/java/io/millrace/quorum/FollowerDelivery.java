@@ -9,7 +9,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /// Delivers events to the log's follower, in order and from one task. The engine's threads only
 /// queue events, and never run the follower's code.
@@ -19,7 +20,7 @@ final class FollowerDelivery {
 
   private final Follower follower;
   private final Mailbox<Event> events = new Mailbox<>();
-  private final AtomicBoolean hasFailed = new AtomicBoolean();
+  private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
 
   /// Completed when the task has ended, to release callers that wait for the follower.
   private final CompletableFuture<Void> end = new CompletableFuture<>();
@@ -97,12 +98,19 @@ final class FollowerDelivery {
   /// Fails the task with the first `cause`, ahead of any queued event, because the log cannot
   /// continue. The task's owner then ends the process.
   void fail(IOException cause) {
-    if (hasFailed.compareAndSet(false, true)) {
+    if (failure.compareAndSet(null, cause)) {
       events.putFirst(
           List.of(
               _ -> {
                 throw cause;
               }));
+    }
+  }
+
+  void throwIfFailed() throws IOException {
+    IOException cause = failure.get();
+    if (cause != null) {
+      throw cause;
     }
   }
 

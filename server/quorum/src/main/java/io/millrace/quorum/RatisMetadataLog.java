@@ -472,9 +472,8 @@ public final class RatisMetadataLog implements MetadataLog {
       built.start();
       RaftLog log = division().getRaftLog();
       shadow.checkLog(Math.max(log.getNextIndex() - 1, log.getSnapshotIndex()));
-      // The engine forgets its commit index. Until a leader has logged in, this node would have
-      // only
-      // the users and ACLs of its last snapshot.
+      // The engine forgets its commit index. Until a leader has logged in, this node would
+      // have only the users and ACLs of its last snapshot.
       var _ = log.updateCommitIndex(committed, division().getInfo().getCurrentTerm(), false);
     } catch (IOException | RuntimeException e) {
       halt();
@@ -496,6 +495,9 @@ public final class RatisMetadataLog implements MetadataLog {
     try {
       started.awaitApplied(committed, host.clock(), () -> isClosing || newHandOver.hasEnded());
       newHandOver.pass();
+      if (division().getInfo().getLastAppliedIndex() < committed) {
+        newHandOver.throwIfFailed();
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while the metadata log was read", e);
