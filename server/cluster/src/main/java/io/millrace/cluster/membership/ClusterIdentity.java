@@ -43,6 +43,15 @@ public final class ClusterIdentity {
   static final FollowMetadataRequest QUESTION =
       FollowMetadataRequest.builder().clusterId(null).offset(Long.MAX_VALUE).build();
 
+  /// A controller runs, and has responded with an error.
+  private static final class RefusedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    RefusedException(String message) {
+      super(message);
+    }
+  }
+
   private ClusterIdentity() {}
 
   /// The id for a new directory, or the one that the directory must have. Empty if the directory
@@ -110,7 +119,8 @@ public final class ClusterIdentity {
                 QUESTION,
                 host.clock().deadlineIn(ATTEMPT));
     if (response.errorCode() != ErrorCode.NONE.code()) {
-      throw new IOException(controller + " returned " + ErrorCode.forCode(response.errorCode()));
+      throw new RefusedException(
+          controller + " returned " + ErrorCode.forCode(response.errorCode()));
     }
     return response;
   }
@@ -122,11 +132,17 @@ public final class ClusterIdentity {
     boolean isTold = false;
     Deadline patience = host.clock().deadlineIn(PATIENCE);
     while (true) {
+      String problem = whatIsMissing(config);
       for (Net.Endpoint controller : config.quorum().bootstrap()) {
         FollowMetadataResponse response;
         try {
           response = askOne(host, network, controller);
         } catch (IOException e) {
+          if (e instanceof RefusedException) {
+            problem =
+                e.getMessage()
+                    + ". Check that the controllers have this node's user in super.users";
+          }
           if (!isTold) {
             LOG.info(
                 "Waiting for a controller that says which cluster this is: {}", e.getMessage());
@@ -150,7 +166,7 @@ public final class ClusterIdentity {
         return response.clusterId();
       }
       if (host.clock().isPast(patience)) {
-        LOG.warn(whatIsMissing(config));
+        LOG.warn(problem);
         patience = host.clock().deadlineIn(REMINDER);
       }
       host.clock().sleep(PAUSE);
