@@ -233,6 +233,9 @@ public final class BrokerServer {
     security.awaitAcls(connections::controllerPrincipal, membership::hasCaughtUp);
     parts.addAll(List.of(connections, health, membership));
 
+    controller
+        .runtime()
+        .addListener(delta -> membership.catchUp(delta, connections::closeOutdatedLogins));
     parts.forEach(controller.runtime()::addListener);
     for (Part part : parts) {
       closings.push(part::close);

@@ -5,6 +5,7 @@ import io.millrace.broker.api.access.AccessRoutes;
 import io.millrace.cluster.Node;
 import io.millrace.cluster.Part;
 import io.millrace.config.Budgets;
+import io.millrace.config.SaslSettings;
 import io.millrace.host.Net;
 import io.millrace.listeners.Listeners;
 import io.millrace.listeners.login.Principal;
@@ -29,6 +30,7 @@ import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.ImageDelta;
+import io.millrace.metadata.ScramCredentials;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
@@ -219,6 +221,33 @@ final class ConnectionsPart implements Part, Tunnels.LocalServer {
     List<Route<?>> routes = new ArrayList<>(AccessRoutes.authentication(node.host().clock()));
     controller.listenerRoutes().forEach(route -> routes.add(route.decorate(observer::over)));
     serve(listeners.controllers(), routes, UnaryOperator.identity(), ApiRegistry::new);
+  }
+
+  /// Has the users of the controller listener authenticate again if passwords have changed. A node
+  /// that catches up may have accepted one that was replaced long ago.
+  void closeOutdatedLogins(ImageDelta delta) {
+    for (Listeners.Bound listener : listeners.controllers()) {
+      if (listener
+          .settings()
+          .security()
+          .sasl()
+          .filter(sasl -> replacesPassword(delta, sasl))
+          .isPresent()) {
+        server.closeAll(listener.name());
+      }
+    }
+  }
+
+  private static boolean replacesPassword(ImageDelta delta, SaslSettings sasl) {
+    ScramCredentials before = delta.before().passwords();
+    ScramCredentials after = delta.after().passwords();
+    // While the first image is read, logins see each of its earlier states.
+    return !before.equals(after)
+        && (delta.before().offset() < 0
+            || Stream.concat(
+                    before.byUser().keySet().stream(),
+                    sasl.users().passwords(true).keySet().stream())
+                .anyMatch(user -> !before.of(user).equals(after.of(user))));
   }
 
   /// Closes the connections of clients and other brokers, which then reconnect.

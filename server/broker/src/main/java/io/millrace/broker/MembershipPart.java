@@ -9,6 +9,7 @@ import io.millrace.metadata.config.BrokerKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The membership of a node in its cluster. Follows the metadata, and registers the node as a
 /// controller, as a broker, or as both.
@@ -58,11 +59,19 @@ final class MembershipPart implements Part {
     }
   }
 
+  /// Passes on the changes that a controller has missed, up to the registration of this process.
+  void catchUp(ImageDelta delta, Consumer<ImageDelta> onMissed) {
+    if (!hasCaughtUp && registrar.isPresent()) {
+      onMissed.accept(delta);
+      if (registrar.get().isKnown(delta.after())) {
+        hasCaughtUp = true;
+      }
+    }
+  }
+
   /// Whether this node has had all metadata from before its start.
   boolean hasCaughtUp() {
-    if (!hasCaughtUp && registrar.filter(ControllerRegistrar::isRegistered).isPresent()) {
-      hasCaughtUp = true;
-    }
+
     return hasCaughtUp;
   }
 

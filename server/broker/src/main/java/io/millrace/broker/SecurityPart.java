@@ -20,6 +20,7 @@ import io.millrace.metadata.config.Config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -31,6 +32,7 @@ final class SecurityPart implements Part {
   private final Node node;
   private final PrincipalMappingRules webNames;
   private final List<Route<?>> routes = new ArrayList<>();
+  private final AtomicBoolean isFirstImage = new AtomicBoolean(true);
 
   SecurityPart(Node node, ControllerPart controller, Hooks hooks) {
     this.node = node;
@@ -97,6 +99,9 @@ final class SecurityPart implements Part {
 
   @Override
   public void onImage(ImageDelta delta) {
+    if (isFirstImage.getAndSet(false) && delta.after().offset() >= 0) {
+      authorizer.ifPresent(Authorizer::noteStoredAcls);
+    }
     authorizer.ifPresent(acls -> acls.warnOfUnmatchableAcls(delta));
   }
 }

@@ -33,14 +33,13 @@ public final class Listeners implements Closeable {
       ListenerSecurity security = settings.security();
       if (security.sasl().isPresent()) {
         SaslSettings sasl = security.sasl().get();
+        Optional<String> ofKerberos =
+            sasl.kerberos()
+                .flatMap(
+                    each -> each.service().ownUser().map(each.userPrefix().orElse("")::concat));
         return sasl.ownUser()
-            .or(
-                () ->
-                    sasl.kerberos()
-                        .flatMap(
-                            each ->
-                                each.service().ownUser().map(each.userPrefix().orElse("")::concat)))
-            .map(Principal::user)
+            .map(Principal::ofNodes)
+            .or(() -> ofKerberos.map(Principal::user))
             .orElse(Principal.ANONYMOUS);
       }
       boolean asksForCertificates =

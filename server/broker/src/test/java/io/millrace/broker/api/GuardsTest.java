@@ -45,6 +45,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What guards let through to handlers that only record their requests.
 final class GuardsTest {
@@ -288,12 +290,13 @@ final class GuardsTest {
     assertThat(rights.allowsOnAny(Operation.WRITE, ResourceType.TOPIC)).isFalse();
   }
 
-  @Test
-  void aclsThatAreNotLoadedYetDoNotCountAsAbsent() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aclsThatAreNotLoadedYetDoNotCountAsAbsent(boolean isOpen) {
     Config open =
         ServerProperties.builder()
             .set("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
-            .set("allow.everyone.if.no.acl.found=true")
+            .set("allow.everyone.if.no.acl.found=" + isOpen)
             .set("super.users=User:node")
             .build()
             .config();
@@ -305,6 +308,10 @@ final class GuardsTest {
     assertThat(isAllowed).accepts("unlisted");
     starting.awaitAcls(Principal.user("node"), areLoaded::get);
     assertThat(isAllowed).accepts("node").rejects("bob");
+    assertThat(starting.mustWaitWithoutLeader(Principal.user("bob"))).isTrue();
+    starting.noteStoredAcls();
+    assertThat(starting.mustWaitWithoutLeader(Principal.user("bob"))).isFalse();
+    assertThat(isAllowed).rejects("bob");
     areLoaded.set(true);
     assertThat(isAllowed).accepts("bob");
   }

@@ -102,7 +102,8 @@ public final class ControllerRegistrar implements Closeable {
     return isKnown(metadata.committed());
   }
 
-  private boolean isKnown(ClusterImage image) {
+  /// Whether an image has the registration of this process.
+  public boolean isKnown(ClusterImage image) {
     return Optional.ofNullable(image.controllers().get(registration.controllerId()))
         .filter(known -> known.incarnationId().equals(registration.incarnationId()))
         .isPresent();

@@ -42,6 +42,7 @@ public final class Authorizer {
   }
 
   private volatile BooleanSupplier hasLoadedAcls = () -> true;
+  private volatile boolean hasStoredAcls;
 
   private volatile Version version = new Version(ClusterImage.EMPTY);
 
@@ -93,13 +94,13 @@ public final class Authorizer {
     return !settings.get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank();
   }
 
-  /// Admits only super users until this node has the ACLs, as Kafka does. Otherwise
-  /// `allow.everyone.if.no.acl.found` would admit all. That is possible only if the nodes are super
-  /// users, because the ACLs arrive in their requests.
+  /// Admits only super users until this node has the current ACLs, as Kafka does. That is possible
+  /// only if the nodes are super users, because the ACLs arrive in their requests.
   ///
   /// @param node the principal with which this node calls other controllers
   public void awaitAcls(Principal node, BooleanSupplier areLoaded) {
-    if (superUser(node).isPresent()) {
+    // In an open cluster, other nodes may have users of their own without any permission.
+    if (superUser(isOpenWithoutRules ? Principal.user(node.name()) : node).isPresent()) {
       hasLoadedAcls = areLoaded;
     } else if (isOpenWithoutRules) {
       LOG.warn(
@@ -108,9 +109,20 @@ public final class Authorizer {
     }
   }
 
+  /// Notes that this node has read the ACLs that it had before its restart.
+  public void noteStoredAcls() {
+    hasStoredAcls = true;
+  }
+
+  /// Like [#mustWait], for what has to work while the quorum has no leader: its own messages, and
+  /// the metrics. The ACLs from before the restart decide these.
+  public boolean mustWaitWithoutLeader(Principal principal) {
+    return !hasStoredAcls && mustWait(principal);
+  }
+
   /// Whether the sender has to try again when this node has the ACLs. A denial would end a broker.
   public boolean mustWait(Principal principal) {
-    if (!isOpenWithoutRules || hasLoadedAcls.getAsBoolean() || superUser(principal).isPresent()) {
+    if (hasLoadedAcls.getAsBoolean() || superUser(principal).isPresent()) {
       return false;
     }
     String line =

@@ -56,7 +56,8 @@ public final class PageAccess {
       return HttpReply.UNAUTHORIZED;
     }
     Permissions rights = authorizer.get().of(user.get(), request.sender().host());
-    if (rights.allowsOnCluster(Operation.DESCRIBE)) {
+    if (!authorizer.get().mustWaitWithoutLeader(user.get())
+        && rights.allowsOnCluster(Operation.DESCRIBE)) {
       return HttpReply.OK;
     }
     return user.get().equals(Principal.ANONYMOUS) ? HttpReply.UNAUTHORIZED : HttpReply.FORBIDDEN;
