@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
@@ -58,6 +59,7 @@ final class LogStateMachine extends BaseStateMachine {
   private final Owner owner;
   private final ConcurrentSkipListMap<Long, Long> endOffsets = new ConcurrentSkipListMap<>();
 
+  private final AtomicLong firstFailedIndex = new AtomicLong(Long.MAX_VALUE);
   private volatile long nextOffset;
   private long hash;
   private int configuredEpoch = -1;
@@ -105,6 +107,11 @@ final class LogStateMachine extends BaseStateMachine {
   long endOffset(long index) {
     Map.@Nullable Entry<Long, Long> floor = endOffsets.floorEntry(index);
     return floor == null ? -1 : floor.getValue();
+  }
+
+  /// Whether an entry up to `index` could not be applied. Called by any thread.
+  boolean hasFailedUpTo(long index) {
+    return firstFailedIndex.get() <= index;
   }
 
   /// Like [#endOffset], but -1 also for an entry that is not applied yet.
@@ -189,6 +196,7 @@ final class LogStateMachine extends BaseStateMachine {
       owner.onCommitted();
       return CompletableFuture.completedFuture(counts ? Message.EMPTY : Message.valueOf(IGNORED));
     } catch (IOException e) {
+      firstFailedIndex.accumulateAndGet(entry.getIndex(), Math::min);
       handOver.fail(e);
       // Not thrown, because an engine that fails while it is being closed never finishes. Nothing
       // more is delivered.

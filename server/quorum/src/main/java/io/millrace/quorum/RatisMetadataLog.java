@@ -495,7 +495,7 @@ public final class RatisMetadataLog implements MetadataLog {
     try {
       started.awaitApplied(committed, host.clock(), () -> isClosing || newHandOver.hasEnded());
       newHandOver.pass();
-      if (division().getInfo().getLastAppliedIndex() < committed) {
+      if (machine.hasFailedUpTo(committed)) {
         newHandOver.throwIfFailed();
       }
     } catch (InterruptedException e) {

@@ -185,7 +185,9 @@ final class GuardsTest {
         TermIndex.valueOf(1, 1),
         4711);
     quorum.commit("more");
-    quorum.start(STOPPED, VOTERS);
+    // Its own log already contradicts the snapshot.
+    assertThatThrownBy(() -> quorum.start(STOPPED, VOTERS))
+        .hasMessageContaining("differs from the leader's");
     while (quorum.failures.isEmpty()) {
       quorum.host.clock().sleep(Duration.ofMillis(1));
     }
