@@ -415,10 +415,16 @@ final class FollowingNodeTest {
     createDirectly("before");
     Net.Endpoint gone = new Net.Endpoint("gone", 9093);
     Net.Endpoint leaderless = new Net.Endpoint("leaderless", 9093);
+    Net.Endpoint refusing = new Net.Endpoint("refusing", 9093);
     Follower follower =
         new Follower(
-            List.of(gone, leaderless, KEEPERS_ADDRESS),
+            List.of(refusing, gone, leaderless, KEEPERS_ADDRESS),
             (controller, request, _) -> {
+              if (controller.equals(refusing)) {
+                return FollowMetadataResponse.builder()
+                    .errorCode(ErrorCode.CLUSTER_AUTHORIZATION_FAILED.code())
+                    .build();
+              }
               if (controller.equals(gone)) {
                 throw new IOException("connection refused");
               }

@@ -84,6 +84,7 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
 
   // Used only by the task that follows the log.
   private List<Net.Endpoint> controllers;
+  private final Set<Net.Endpoint> refusing = new LinkedHashSet<>();
   private int current;
   private long offset;
   private int lastEpoch;
@@ -153,6 +154,14 @@ public final class FollowedMetadataLog implements MetadataLog, Quorum {
       FollowMetadataResponse response = answer.get();
       if (isForeign(response)) {
         throw new IOException(foreign(response));
+      }
+      if (response.errorCode() != ErrorCode.NONE.code()) {
+        // A removed controller may not know this node's user. The start fails only if all refuse.
+        refusing.add(controllers.get(current));
+        if (!refusing.containsAll(controllers)) {
+          fail(controllers.get(current) + " returned " + ErrorCode.forCode(response.errorCode()));
+          return false;
+        }
       }
       boolean isNew = take(response, follower);
       if (response.leaderId() == NOBODY) {
