@@ -230,7 +230,8 @@ public final class BrokerServer {
     DisksPart health = new DisksPart(node, disks, broker, partitions, connections::closeClients);
     disksPart = health;
     MembershipPart membership = new MembershipPart(node, controller, broker);
-    security.awaitAcls(connections::controllerPrincipal, membership::hasCaughtUp);
+    security.awaitAcls(connections::controllerPrincipal, () -> !membership.isCatchingUp());
+    listeners.stores().ignoreMetadataWhile(membership::isCatchingUp);
     parts.addAll(List.of(connections, health, membership));
 
     controller

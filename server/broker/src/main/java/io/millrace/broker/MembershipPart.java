@@ -61,18 +61,17 @@ final class MembershipPart implements Part {
 
   /// Passes on the changes that a controller has missed, up to the registration of this process.
   void catchUp(ImageDelta delta, Consumer<ImageDelta> onMissed) {
-    if (!hasCaughtUp && registrar.isPresent()) {
+    if (isCatchingUp()) {
       onMissed.accept(delta);
-      if (registrar.get().isKnown(delta.after())) {
+      if (registrar.orElseThrow().isKnown(delta.after())) {
         hasCaughtUp = true;
       }
     }
   }
 
-  /// Whether this node has had all metadata from before its start.
-  boolean hasCaughtUp() {
-
-    return hasCaughtUp;
+  /// Whether this node is a controller that may lack changes from before its start.
+  boolean isCatchingUp() {
+    return registrar.isPresent() && !hasCaughtUp;
   }
 
   /// Whether the active controller has accepted this process in all its roles.

@@ -37,10 +37,7 @@ public final class Listeners implements Closeable {
             sasl.kerberos()
                 .flatMap(
                     each -> each.service().ownUser().map(each.userPrefix().orElse("")::concat));
-        return sasl.ownUser()
-            .map(Principal::ofNodes)
-            .or(() -> ofKerberos.map(Principal::user))
-            .orElse(Principal.ANONYMOUS);
+        return sasl.ownUser().or(() -> ofKerberos).map(Principal::user).orElse(Principal.ANONYMOUS);
       }
       boolean asksForCertificates =
           security

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,7 @@ public final class StoreChanges {
   private SortedMap<String, String> written;
 
   private boolean hasWriteFailed;
+  private volatile BooleanSupplier isCatchingUp = () -> false;
 
   public StoreChanges(SecureNet net) {
     this.net = net;
@@ -81,12 +83,20 @@ public final class StoreChanges {
     }
   }
 
+  /// A new or restored voter passes through the stores of its past, and has no file that is newer.
+  public void ignoreMetadataWhile(BooleanSupplier condition) {
+    isCatchingUp = condition;
+  }
+
   /// Applies the node's dynamic settings from the metadata at an offset. A voter starts with
   /// metadata older than the file, which may name stores that the other nodes no longer accept.
   ///
   /// @param isCurrent whether to apply the metadata even if they are older, as for restored
   ///   controllers
   public void follow(long offset, SortedMap<String, String> settings, boolean isCurrent) {
+    if (isCatchingUp.getAsBoolean()) {
+      return;
+    }
     lock.lock();
     try {
       if (offset < wanted.offset() && !(isCurrent && wanted.equals(net.kept()))) {

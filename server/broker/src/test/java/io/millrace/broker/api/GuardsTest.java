@@ -305,7 +305,7 @@ final class GuardsTest {
     Predicate<String> isAllowed = user -> !starting.mustWait(Principal.user(user));
 
     starting.awaitAcls(Principal.user("unlisted"), areLoaded::get);
-    assertThat(isAllowed).accepts("unlisted");
+    assertThat(isAllowed.test("unlisted")).isEqualTo(isOpen);
     starting.awaitAcls(Principal.user("node"), areLoaded::get);
     assertThat(isAllowed).accepts("node").rejects("bob");
     assertThat(starting.mustWaitWithoutLeader(Principal.user("bob"))).isTrue();

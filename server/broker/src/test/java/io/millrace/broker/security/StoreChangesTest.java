@@ -300,6 +300,9 @@ final class StoreChangesTest {
     net.load();
     try (Listeners second = new Listeners(net, config)) {
       Tls tls = second.clients().getLast().tls().orElseThrow();
+      second.stores().ignoreMetadataWhile(() -> true);
+      second.stores().follow(60, new TreeMap<>(), false);
+      second.stores().ignoreMetadataWhile(() -> false);
       second.stores().follow(40, new TreeMap<>(), false);
       assertThat(tls.expiry().orElseThrow()).asString().startsWith("2021-");
       second.stores().follow(40, new TreeMap<>(), true);

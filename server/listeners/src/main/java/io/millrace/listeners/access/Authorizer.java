@@ -94,19 +94,27 @@ public final class Authorizer {
     return !settings.get(BrokerKeys.AUTHORIZER_CLASS_NAME).isBlank();
   }
 
-  /// Admits only super users until this node has the current ACLs, as Kafka does. That is possible
-  /// only if the nodes are super users, because the ACLs arrive in their requests.
+  /// Admits only super users until this node has the current ACLs, as Kafka does. The ACLs arrive
+  /// in requests of nodes, so that is not possible if these rely on
+  /// `allow.everyone.if.no.acl.found`.
   ///
   /// @param node the principal with which this node calls other controllers
   public void awaitAcls(Principal node, BooleanSupplier areLoaded) {
-    // In an open cluster, other nodes may have users of their own without any permission.
-    if (superUser(isOpenWithoutRules ? Principal.user(node.name()) : node).isPresent()) {
+    if (!isOpenWithoutRules || isConfiguredSuperUser(node)) {
       hasLoadedAcls = areLoaded;
-    } else if (isOpenWithoutRules) {
+    } else {
       LOG.warn(
           "allow.everyone.if.no.acl.found opens the controller listener to all its users until this node has loaded the ACLs. To prevent that, add all nodes to super.users; this one is {}",
           node);
     }
+  }
+
+  /// Ignores the stored members of groups, which may be as outdated as the ACLs.
+  private boolean isConfiguredSuperUser(Principal principal) {
+    var noGroups = ClusterImage.EMPTY.memberships().of(principal.name());
+    return superUsers
+        .find(new Requester(principal.toString(), principal.groups(), noGroups, ""))
+        .isPresent();
   }
 
   /// Notes that this node has read the ACLs that it had before its restart.
@@ -122,7 +130,9 @@ public final class Authorizer {
 
   /// Whether the sender has to try again when this node has the ACLs. A denial would end a broker.
   public boolean mustWait(Principal principal) {
-    if (hasLoadedAcls.getAsBoolean() || superUser(principal).isPresent()) {
+    if (hasLoadedAcls.getAsBoolean()
+        || principal.hasNodeRights()
+        || isConfiguredSuperUser(principal)) {
       return false;
     }
     String line =

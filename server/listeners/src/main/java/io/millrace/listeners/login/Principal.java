@@ -39,7 +39,7 @@ public record Principal(String name, boolean isNode, boolean hasNodeRights, Set<
   }
 
   /// A client that has authenticated with the credential of the nodes.
-  public static Principal ofNodes(String name) {
+  static Principal ofNodes(String name) {
     return new Principal(name, false, true, Set.of());
   }
 

@@ -2,10 +2,13 @@ package io.millrace.listeners.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.config.ServerProperties;
+import io.millrace.host.jdk.JdkHost;
 import io.millrace.listeners.login.Principal;
 import io.millrace.listeners.login.RecentAllows;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.BrokerConfigs;
+import io.millrace.metadata.config.Config;
 import io.millrace.metadata.record.AccessControlEntryRecord;
 import io.millrace.metadata.record.MembershipRecord;
 import io.millrace.metadata.record.MetadataRecord;
@@ -91,5 +94,24 @@ final class RecentAllowsTest {
     assertThat(rights.authorize(Operation.READ, ResourceType.TOPIC, "pay")).isFalse();
     assertThat(rights.authorize(Operation.WRITE, ResourceType.TRANSACTIONAL_ID, "pay")).isFalse();
     assertThat(rights.authorize(Operation.WRITE, ResourceType.TOPIC, "payroll")).isFalse();
+  }
+
+  @Test
+  void aStoredGroupMakesNoSuperUserBeforeTheNodeHasCaughtUp() {
+    apply(MembershipRecord.builder().user("bob").group("ops").build());
+    Config settings =
+        ServerProperties.builder()
+            .set("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+            .set("super.users=Group:ops")
+            .build()
+            .config();
+    Authorizer starting =
+        Authorizer.of(settings, () -> image, _ -> {}, new JdkHost((_, _) -> {}).clock())
+            .orElseThrow();
+    starting.awaitAcls(Principal.user("node"), () -> false);
+
+    assertThat(starting.superUser(Principal.user("bob"))).contains("Group:ops");
+    assertThat(starting.mustWait(Principal.user("bob"))).isTrue();
+    assertThat(starting.mustWait(Principal.user("eve", List.of("ops")))).isFalse();
   }
 }
