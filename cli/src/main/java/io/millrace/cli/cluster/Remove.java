@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.client.admin.DeletedTopic;
+import io.millrace.client.error.ClientException;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.ops.cluster.VoterSilence;
 import io.millrace.protocol.BrokerMode;
@@ -134,9 +135,13 @@ final class Remove extends AdminCommand {
     }
   }
 
-  private void warnOfDeletedTopics(ClusterOperations client, PrintWriter out) {
+  private void warnOfDeletedTopics(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
     List<String> names =
-        client.deletedTopics().stream().map(DeletedTopic::name).filter(namedTopics::add).toList();
+        retries().get(() -> deletedTopics(client)).stream()
+            .map(DeletedTopic::name)
+            .filter(namedTopics::add)
+            .toList();
     if (!names.isEmpty()) {
       out.printf(
           "deleted topics are not moved, and cannot be undeleted if node %d has their only replicas: %s%s%n",
@@ -144,6 +149,14 @@ final class Remove extends AdminCommand {
           Printable.message(String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES)))),
           names.size() > MAX_NAMES ? " and more ('millrace topic list --deleted')" : "");
       out.flush();
+    }
+  }
+
+  private static List<DeletedTopic> deletedTopics(ClusterOperations client) throws IOException {
+    try {
+      return client.deletedTopics();
+    } catch (ClientException.TimedOut e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 
