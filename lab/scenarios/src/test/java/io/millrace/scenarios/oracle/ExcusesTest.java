@@ -261,6 +261,11 @@ final class ExcusesTest {
                   "schema",
                   "now gives 200",
                   (history, hasBug) ->
+                      firstSchemaIsLost(history).checkCopied(0, hasBug ? "200 s1" : "404")),
+              new Case(
+                  "schema",
+                  "now gives 200",
+                  (history, hasBug) ->
                       firstSchemaIsLost(history).check(0, hasBug ? "200 s1" : "404")),
               new Case(
                   "schema",
@@ -750,6 +755,12 @@ final class ExcusesTest {
     groups.checkCopied(position(history), 2);
     assertThatThrownBy(() -> groups.checkCopied(position(history), 3))
         .hasMessageContaining("never reached");
+  }
+
+  @Test
+  void aLostSchemaDoesNotExcuseTheNextInAMirror() {
+    assertThatThrownBy(() -> firstSchemaIsLost(newHistory()).checkCopied(1, "404"))
+        .hasMessageContaining("the mirror lacks the schema 1");
   }
 
   @Test
