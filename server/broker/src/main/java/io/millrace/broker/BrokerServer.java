@@ -366,7 +366,7 @@ public final class BrokerServer {
     BrokerLifecycle self =
         new BrokerLifecycle(
             host,
-            controller.channel(),
+            controller.heartbeatChannel(),
             controller.metadata(),
             new BrokerRegistration(config, disks, incarnation, endpoints),
             node.directories()::failedIds,

@@ -11,6 +11,7 @@ import io.millrace.cluster.membership.ConnectionProbe;
 import io.millrace.cluster.membership.HeartbeatTiming;
 import io.millrace.cluster.membership.InitialAdministrator;
 import io.millrace.cluster.membership.InitialFeatures;
+import io.millrace.cluster.membership.VoterProbe;
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.cluster.metadata.MetadataFeed;
 import io.millrace.cluster.metadata.MetadataLogFactory;
@@ -55,6 +56,7 @@ final class ControllerPart implements Part {
   private final ControllerRoutes routes;
   private final List<Route<?>> listenerRoutes;
   private final ControllerChannel channel;
+  private final ControllerChannel heartbeats;
   private final ControllerLink link;
 
   private final OwnRequests own;
@@ -110,6 +112,7 @@ final class ControllerPart implements Part {
             runtime,
             this::answerOwn,
             isViewStale);
+    heartbeats = new VoterProbe(host, channel, network, node.clusterId());
     link = new ControllerLink(runtime::isLeading, channel, metadata, clock);
 
     LocalController local =
@@ -164,6 +167,11 @@ final class ControllerPart implements Part {
   /// The channel to the active controller, on this node or another.
   ControllerChannel channel() {
     return channel;
+  }
+
+  /// Like [#channel], for the task that sends this broker's heartbeats.
+  ControllerChannel heartbeatChannel() {
+    return heartbeats;
   }
 
   ControllerLink link() {

@@ -239,6 +239,11 @@ final class RatisQuorum implements Quorum {
         }
       }
       links.await(voter, this::respondingFollowers, deadline);
+      // A node of an earlier version has no metadata yet, and so may refuse brokers that it accepts
+      // later.
+      if (!response.candidate().equals(Candidate.UNKNOWN)) {
+        admission.checkReady();
+      }
       replaceObserver(voter, now -> now.withVoter(voter), deadline);
     } finally {
       adding.remove(voter);

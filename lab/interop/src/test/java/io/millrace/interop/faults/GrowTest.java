@@ -105,6 +105,49 @@ final class GrowTest {
     }
   }
 
+  @Test
+  void aNodeThatRefusesABrokerGetsNoVote() throws Exception {
+    assumeThat(BrokerProcessExtension.kind().isMillrace()).isTrue();
+    BrokerProcessExtension.deleteRecursively(folder);
+    try (NodeProcess controller = withLogin(2, "controller", " user_broker=secret");
+        NodeProcess broker = withLogin(1, "broker", "")) {
+      controller.start();
+      broker.start();
+      try (NodeProcess refusing = withLogin(3, "controller", "")) {
+        refusing.start();
+        assertThat(addVoter(3, refusing.address()).errors()).contains("broker 1 cannot use it");
+        assertThat(refusing.stop()).isZero();
+      }
+      try (NodeProcess accepting = withLogin(3, "controller", " user_broker=secret")) {
+        join(accepting, 3);
+        awaitStatus("2 voters");
+      }
+    }
+  }
+
+  /// A node whose user has the name of its role.
+  private NodeProcess withLogin(int id, String role, String otherUsers) throws IOException {
+    NodeAddress node = nodes.get(id - 1);
+    return node(
+        id,
+        Map.of(
+            "process.roles",
+            role,
+            "listeners",
+            role.equals("broker")
+                ? "PLAINTEXT://" + node.bootstrap()
+                : "CONTROLLER://" + node.controller(),
+            "controller.quorum.bootstrap.servers",
+            nodes.get(1).controller(),
+            "listener.security.protocol.map",
+            "PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+            "sasl.enabled.mechanisms",
+            "PLAIN",
+            "sasl.jaas.config",
+            "PlainLoginModule required username=%s password=secret%s;"
+                .formatted(role, otherUsers)));
+  }
+
   private NodeProcess controller(int id) throws IOException {
     NodeAddress node = nodes.get(id - 1);
     return node(

@@ -1,5 +1,6 @@
 package io.millrace.broker.api;
 
+import io.millrace.cluster.membership.BrokerLinks;
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.host.Clock;
 import io.millrace.metadata.controller.ControllerRuntime;
@@ -10,4 +11,14 @@ public record LocalController(
     String clusterId,
     ControllerRuntime runtime,
     ClusterMetadata metadata,
-    Clock clock) {}
+    Clock clock,
+    BrokerLinks brokerLinks) {
+  public LocalController(
+      int nodeId,
+      String clusterId,
+      ControllerRuntime runtime,
+      ClusterMetadata metadata,
+      Clock clock) {
+    this(nodeId, clusterId, runtime, metadata, clock, new BrokerLinks(clock));
+  }
+}

@@ -47,6 +47,9 @@ public interface Quorum {
   @FunctionalInterface
   interface Admission {
     void check(Candidate candidate) throws CommandFailedException, InterruptedException;
+
+    /// Called once the node has said that it is ready, just before it gets its vote.
+    default void checkReady() throws CommandFailedException, InterruptedException {}
   }
 
   /// Whether [#addVoter] is running for this node.

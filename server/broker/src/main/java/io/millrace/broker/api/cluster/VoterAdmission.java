@@ -2,6 +2,7 @@ package io.millrace.broker.api.cluster;
 
 import io.millrace.broker.api.LocalController;
 import io.millrace.host.Deadline;
+import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.controller.decision.Decision;
@@ -10,10 +11,12 @@ import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Adds a voter, unless the metadata show that it would displace a running node or was removed.
+/// Adds a voter, unless the metadata show that it would displace a running node or was removed, or
+/// a broker cannot use it.
 record VoterAdmission(LocalController controller) {
   /// A broker that was restarted to become a voter is fenced within this time.
   private static final Duration FENCING_WAIT = Duration.ofSeconds(10);
@@ -29,10 +32,32 @@ record VoterAdmission(LocalController controller) {
           "Node %d is a running broker, and no controller. Restart it with both roles, or give the new node a node.id of its own"
               .formatted(id));
     }
-    controller
-        .runtime()
-        .quorum()
-        .addVoter(voter, candidate -> check(voter, candidate, deadline), deadline);
+    Quorum.Admission admission =
+        new Quorum.Admission() {
+          @Override
+          public void check(Quorum.Candidate candidate)
+              throws CommandFailedException, InterruptedException {
+            VoterAdmission.this.check(voter, candidate, deadline);
+          }
+
+          @Override
+          public void checkReady() throws CommandFailedException, InterruptedException {
+            controller.brokerLinks().await(voter, () -> brokersWithoutVote(id), deadline);
+          }
+        };
+    controller.runtime().quorum().addVoter(voter, admission, deadline);
+  }
+
+  private List<Integer> brokersWithoutVote(int candidate) {
+    List<Integer> voters =
+        controller.runtime().quorum().describe().voters().stream()
+            .map(Quorum.Voter::nodeId)
+            .toList();
+    return controller.metadata().committed().brokers().values().stream()
+        .filter(broker -> !broker.fenced())
+        .map(Broker::id)
+        .filter(id -> id != candidate && !voters.contains(id))
+        .toList();
   }
 
   private void check(Quorum.Voter voter, Quorum.Candidate candidate, Deadline deadline)

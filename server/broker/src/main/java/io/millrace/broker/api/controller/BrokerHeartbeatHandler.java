@@ -1,5 +1,6 @@
 package io.millrace.broker.api.controller;
 
+import io.millrace.cluster.membership.BrokerLinks;
 import io.millrace.host.Clock;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.Reply;
@@ -35,9 +36,20 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
   private final ControllerRuntime controller;
   private final Balancer balancer;
   private final Clock clock;
+  private final BrokerLinks links;
 
   public BrokerHeartbeatHandler(
       BrokerSessions sessions, Balancer balancer, ControllerRuntime controller, Clock clock) {
+    this(sessions, balancer, controller, clock, new BrokerLinks(clock));
+  }
+
+  BrokerHeartbeatHandler(
+      BrokerSessions sessions,
+      Balancer balancer,
+      ControllerRuntime controller,
+      Clock clock,
+      BrokerLinks links) {
+    this.links = links;
     this.balancer = balancer;
     this.sessions = sessions;
     this.controller = controller;
@@ -88,6 +100,7 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
         .shouldShutDown(answer.shouldShutDown())
         .sessionTimeoutMs(sessions.sessionTimeout().toMillis())
         .committedOffset(controller.image().offset())
+        .candidate(links.onHeartbeat(request).orElse(null))
         .build();
   }
 

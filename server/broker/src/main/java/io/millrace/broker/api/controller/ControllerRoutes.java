@@ -61,7 +61,9 @@ public record ControllerRoutes(
     Clock clock = local.clock();
     List<Route<?>> all = new ArrayList<>();
     all.add(forNodes(new BrokerRegistrationHandler(local.clusterId(), sessions, clock)));
-    all.add(forNodes(new BrokerHeartbeatHandler(sessions, balancer, runtime, clock)));
+    all.add(
+        forNodes(
+            new BrokerHeartbeatHandler(sessions, balancer, runtime, clock, local.brokerLinks())));
     all.add(forNodes(new ControllerRegistrationHandler(runtime, clock)));
     all.add(forNodes(new AlterPartitionHandler(runtime, clock)));
     all.add(forNodes(new AssignReplicasToDirsHandler(runtime, clock)));
