@@ -78,9 +78,11 @@ final class AddVoter extends AdminCommand {
                   .formatted(id),
               e);
         }
+        boolean awaitsHeartbeats =
+            String.valueOf(e.getMessage()).contains("have not tried to connect");
         // The start may also end just before the request does.
         if (!e.isTemporary()
-            || !(isStarting || wasStarting || attempt == 1)
+            || !(isStarting || wasStarting || awaitsHeartbeats || attempt == 1)
             || attempt == MAX_ATTEMPTS) {
           throw e;
         }
@@ -89,7 +91,11 @@ final class AddVoter extends AdminCommand {
           err.printf("waiting until node %d has started; its log shows the progress%n", id);
           err.flush();
         }
-        wasStarting = isStarting;
+        if (awaitsHeartbeats && attempt == 2) {
+          err.printf("waiting until all brokers have connected to node %d%n", id);
+          err.flush();
+        }
+        wasStarting = isStarting || awaitsHeartbeats;
         Retries.pause();
       }
     }

@@ -21,8 +21,8 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   @FunctionalInterface
-  interface OtherVoters {
-    /// The other voters that respond to this leader.
+  interface OtherNodes {
+    /// The other nodes that need the log and respond to this leader.
     List<Voter> responding() throws CommandFailedException;
   }
 
@@ -31,17 +31,19 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
     return deadline.remainingNanos(clock.nanos()) >= TIMEOUT.plus(QuorumRpc.RETRY_PAUSE).toNanos();
   }
 
-  /// Waits until the node and the running voters reach each other.
-  void await(Voter node, OtherVoters others, Deadline deadline)
+  /// Waits until the node and the others reach each other. Returns it at each of its addresses.
+  List<Voter> await(Voter node, OtherNodes others, Deadline deadline)
       throws CommandFailedException, InterruptedException {
     while (true) {
       try {
-        checkOwnAddress(node);
+        List<Voter> addresses = checkOwnAddress(node);
         for (Voter other : others.responding()) {
           checkLink(node, other);
-          checkLink(other, node);
+          for (Voter address : addresses) {
+            checkLink(other, address);
+          }
         }
-        return;
+        return addresses;
       } catch (IOException e) {
         // The reason has to reach the client before its own timeout.
         if (!hasTime(deadline)) {
@@ -74,20 +76,21 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
 
   /// Brokers call a leader at the address that it names itself, and so does a leader with a former
   /// voter.
-  private void checkOwnAddress(Voter node) throws IOException, InterruptedException {
+  private List<Voter> checkOwnAddress(Voter node) throws IOException, InterruptedException {
     ByteBuffer response = call(node, RpcMessage.of(RpcMessage.OWN_ADDRESS, ByteBuffer.allocate(0)));
     if (RpcMessage.isUnknownKind(response) || !RpcMessage.answered(response).hasRemaining()) {
-      return;
+      return List.of(node);
     }
     Voter own = Peers.decode(RpcMessage.answered(response));
     if (Addresses.isAt(own, node)) {
-      return;
+      return List.of(node);
     }
     long expected = incarnation(node);
     try {
       if (incarnation(own) != expected) {
         throw new IOException("another node responds there");
       }
+      return List.of(node, own);
     } catch (IOException e) {
       throw new IOException(
           "it advertises %s:%d, where the leader cannot reach it (%s). Add %s://%s:%d to its advertised.listeners"

@@ -238,11 +238,12 @@ final class RatisQuorum implements Quorum {
           throw Candidates.stillStarting(voter);
         }
       }
-      links.await(voter, this::respondingFollowers, deadline);
+      List<Voter> reached =
+          links.await(voter, () -> respondingFollowers(voter, admission), deadline);
       // A node of an earlier version has no metadata yet, and so may refuse brokers that it accepts
       // later.
       if (!response.candidate().equals(Candidate.UNKNOWN)) {
-        admission.checkReady();
+        admission.checkReady(reached);
       }
       replaceObserver(voter, now -> now.withVoter(voter), deadline);
     } finally {
@@ -250,11 +251,17 @@ final class RatisQuorum implements Quorum {
     }
   }
 
-  private List<Voter> respondingFollowers() throws CommandFailedException {
+  private List<Voter> respondingFollowers(Voter candidate, Admission admission)
+      throws CommandFailedException {
     RaftServer.Division division = changes.divisionAsLeader();
     RaftConfiguration kept = division.getRaftConf();
     Duration limit = Duration.ofMillis(division.properties().maxRpcTimeoutMs());
-    return Nodes.of(kept).voters().stream()
+    Nodes nodes = Nodes.of(kept);
+    Stream<Voter> observers =
+        nodes.observers().stream()
+            .filter(
+                each -> each.nodeId() != candidate.nodeId() && admission.isServing(each.nodeId()));
+    return Stream.concat(nodes.voters().stream(), observers)
         .filter(each -> !Peers.id(each).equals(engine.id()))
         .filter(each -> isRecent(Peers.id(each), FollowerInfo::getLastRpcResponseTime, limit))
         .toList();

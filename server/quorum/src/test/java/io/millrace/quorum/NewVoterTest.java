@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A new node follows the log first, and gets its vote once it has started.
 @Timeout(300)
@@ -81,13 +81,20 @@ final class NewVoterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aNodeThatOnlyTheLeaderAcceptsGetsNoVote(boolean isOutgoing) throws Exception {
+  @CsvSource({"true, 2", "false, 2", "true, 1"})
+  void aNodeThatOnlyTheLeaderAcceptsGetsNoVote(boolean isOutgoing, int voters) throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
       quorum.electAfter(Duration.ofSeconds(30));
       Quorum leader = startAlone(quorum);
       quorum.start(2, List.of());
       leader.addVoter(SECOND, Deadline.NEVER);
+      if (voters == 1) {
+        leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER);
+        while (leader.describe().observers().isEmpty()) {
+          quorum.host.clock().sleep(Duration.ofMillis(20));
+        }
+        quorum.awaitEverywhere(quorum.commit("observed"));
+      }
       quorum.start(3, List.of());
       int from = isOutgoing ? 3 : 2;
       int to = isOutgoing ? 2 : 3;
@@ -98,11 +105,11 @@ final class NewVoterTest {
                   leader.addVoter(
                       TestQuorum.voter(3), quorum.host.clock().deadlineIn(Duration.ofSeconds(3))))
           .hasMessageContaining("node %d cannot reach node %d", from, to);
-      assertThat(leader.describe().voters()).hasSize(2);
+      assertThat(leader.describe().voters()).hasSize(voters);
 
       quorum.network.heal();
       leader.addVoter(TestQuorum.voter(3), Deadline.NEVER);
-      assertThat(leader.describe().voters()).hasSize(3);
+      assertThat(leader.describe().voters()).hasSize(voters + 1);
     }
   }
 

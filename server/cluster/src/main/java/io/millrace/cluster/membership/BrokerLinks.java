@@ -8,6 +8,7 @@ import io.millrace.protocol.message.BrokerHeartbeatRequest;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ProbedVoter;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,8 +37,11 @@ public final class BrokerLinks {
 
   private final Clock clock;
 
-  /// By the node id of the candidate.
-  private final ConcurrentNavigableMap<Integer, Check> checks = new ConcurrentSkipListMap<>();
+  private final ConcurrentNavigableMap<ProbedVoter, Check> checks =
+      new ConcurrentSkipListMap<>(
+          Comparator.comparingInt(ProbedVoter::nodeId)
+              .thenComparing(ProbedVoter::host)
+              .thenComparingInt(ProbedVoter::port));
 
   /// @param failures the last result of each broker, which is empty after a success
   private record Check(ProbedVoter candidate, Map<Integer, String> failures, Deadline expiry) {
@@ -50,21 +54,40 @@ public final class BrokerLinks {
     this.clock = clock;
   }
 
-  /// Waits until all `brokers` have connected to the voter. They may change meanwhile.
-  public void await(Quorum.Voter voter, Supplier<List<Integer>> brokers, Deadline deadline)
+  /// Waits until all `brokers` have connected to each address of a voter. They may change
+  /// meanwhile.
+  public void await(
+      List<Quorum.Voter> addresses, Supplier<List<Integer>> brokers, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    ProbedVoter candidate =
-        ProbedVoter.builder().nodeId(voter.nodeId()).host(voter.host()).port(voter.port()).build();
+    List<ProbedVoter> all =
+        addresses.stream()
+            .map(
+                each ->
+                    ProbedVoter.builder()
+                        .nodeId(each.nodeId())
+                        .host(each.host())
+                        .port(each.port())
+                        .build())
+            .toList();
+    for (ProbedVoter each : all) {
+      awaitAddress(each, brokers, deadline);
+    }
+    all.forEach(checks::remove);
+  }
+
+  private void awaitAddress(
+      ProbedVoter candidate, Supplier<List<Integer>> brokers, Deadline deadline)
+      throws CommandFailedException, InterruptedException {
     while (true) {
       Check check = renew(candidate);
       List<Integer> missing = brokers.get().stream().filter(id -> !check.isPassedBy(id)).toList();
       if (missing.isEmpty()) {
-        checks.remove(voter.nodeId());
+
         return;
       }
       if (deadline.remainingNanos(clock.nanos()) < RESERVE.toNanos()) {
         String reason =
-            "Node %d has no vote yet: %s".formatted(voter.nodeId(), describe(check, missing));
+            "Node %d has no vote yet: %s".formatted(candidate.nodeId(), describe(check, missing));
         LOG.warn(reason);
         throw new CommandFailedException(ErrorCode.REQUEST_TIMED_OUT, reason);
       }
@@ -73,13 +96,11 @@ public final class BrokerLinks {
   }
 
   private Check renew(ProbedVoter candidate) {
-    Check old = checks.get(candidate.nodeId());
+    Check old = checks.get(candidate);
     Map<Integer, String> failures =
-        old != null && old.candidate.equals(candidate) && !clock.isPast(old.expiry)
-            ? old.failures
-            : new ConcurrentHashMap<>();
+        old != null && !clock.isPast(old.expiry) ? old.failures : new ConcurrentHashMap<>();
     Check check = new Check(candidate, failures, clock.deadlineIn(RETENTION));
-    checks.put(candidate.nodeId(), check);
+    checks.put(candidate, check);
     return check;
   }
 
@@ -105,8 +126,8 @@ public final class BrokerLinks {
       }
     }
     // Candidates take turns, so that one that always fails does not hold up the others.
-    int last = tried == null ? -1 : tried.nodeId();
-    return Stream.concat(checks.tailMap(last, false).values().stream(), checks.values().stream())
+    Map<ProbedVoter, Check> later = tried == null ? Map.of() : checks.tailMap(tried, false);
+    return Stream.concat(later.values().stream(), checks.values().stream())
         .filter(check -> !check.isPassedBy(broker))
         .map(Check::candidate)
         .findFirst();

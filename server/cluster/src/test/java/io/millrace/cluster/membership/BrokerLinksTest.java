@@ -31,6 +31,7 @@ final class BrokerLinksTest {
   private final SimulatedHost host = simulation.host("node");
   private final BrokerLinks links = new BrokerLinks(host.clock());
   private final Set<Integer> refusing = new HashSet<>();
+  private List<String> hosts = List.of("host");
   private final List<Integer> running = new ArrayList<>(List.of(5));
   private final ControllerChannel controller =
       (_, _, request, _) ->
@@ -42,7 +43,7 @@ final class BrokerLinksTest {
           host.tasks(),
           controller,
           candidate -> {
-            if (refusing.contains(candidate.nodeId())) {
+            if (refusing.contains(candidate.nodeId()) || candidate.host().equals("closed")) {
               throw new IOException("denied");
             }
           });
@@ -65,6 +66,12 @@ final class BrokerLinksTest {
           refusing.add(2);
           assertThat(add(2)).contains("denied");
         });
+  }
+
+  @Test
+  void theAdvertisedAddressIsTriedToo() {
+    hosts = List.of("host", "closed");
+    run(probe, 1, () -> assertThat(add(2)).contains("cannot use it at closed:9093"));
   }
 
   @Test
@@ -113,7 +120,9 @@ final class BrokerLinksTest {
   private String add(int id) throws InterruptedException {
     try {
       links.await(
-          new Quorum.Voter(id, Uuid.ZERO, "CONTROLLER", "host", 9093),
+          hosts.stream()
+              .map(each -> new Quorum.Voter(id, Uuid.ZERO, "CONTROLLER", each, 9093))
+              .toList(),
           () -> running,
           host.clock().deadlineIn(Duration.ofSeconds(9)));
       return "";

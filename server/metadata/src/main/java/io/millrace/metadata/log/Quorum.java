@@ -49,7 +49,15 @@ public interface Quorum {
     void check(Candidate candidate) throws CommandFailedException, InterruptedException;
 
     /// Called once the node has said that it is ready, just before it gets its vote.
-    default void checkReady() throws CommandFailedException, InterruptedException {}
+    ///
+    /// @param addresses the node at each address that others may call
+    default void checkReady(List<Voter> addresses)
+        throws CommandFailedException, InterruptedException {}
+
+    /// Whether an observer serves clients, so that the new voter must be able to send it the log.
+    default boolean isServing(int observerId) {
+      return true;
+    }
   }
 
   /// Whether [#addVoter] is running for this node.

@@ -41,8 +41,14 @@ record VoterAdmission(LocalController controller) {
           }
 
           @Override
-          public void checkReady() throws CommandFailedException, InterruptedException {
-            controller.brokerLinks().await(voter, () -> brokersWithoutVote(id), deadline);
+          public void checkReady(List<Quorum.Voter> addresses)
+              throws CommandFailedException, InterruptedException {
+            controller.brokerLinks().await(addresses, () -> brokersWithoutVote(id), deadline);
+          }
+
+          @Override
+          public boolean isServing(int observerId) {
+            return isRunning(controller.metadata().committed(), observerId);
           }
         };
     controller.runtime().quorum().addVoter(voter, admission, deadline);
