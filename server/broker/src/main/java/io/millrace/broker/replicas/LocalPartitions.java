@@ -485,6 +485,8 @@ public final class LocalPartitions implements ImageListener {
       long lostFrom = log.damage().lostFrom();
       keepSegmentsAfter(log, lostFrom);
       replica.truncateTo(lostFrom);
+    } else {
+      retainLostOffsets(log);
     }
     log.damage().accept();
     return true;
@@ -579,10 +581,20 @@ public final class LocalPartitions implements ImageListener {
   private Replica host(PartitionLog log, Config config) {
     TopicPartition name = log.partition();
     attach(log);
+    if (image.partition(name).filter(this::isOnlyComplete).isPresent()) {
+      retainLostOffsets(log);
+    }
     Replica replica = new Replica(log);
     replica.throttle(throttled(config, name.partition()));
     hosted.put(name, replica);
     return replica;
+  }
+
+  /// A mirror skips no offsets, because it gets the records again.
+  private void retainLostOffsets(PartitionLog log) {
+    if (!image.mirrors().isMirrored(log.topicId())) {
+      log.retainLostOffsets();
+    }
   }
 
   private void attach(PartitionLog log) {

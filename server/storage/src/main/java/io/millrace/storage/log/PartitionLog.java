@@ -313,6 +313,12 @@ public final class PartitionLog {
         });
   }
 
+  /// Keeps the offsets of lost records in the checkpoints until [#beginLeading] has skipped them.
+  /// For a log that no other replica can fill, before it gets a high watermark.
+  public void retainLostOffsets() {
+    guarded.change(LogState::noteSkipping);
+  }
+
   /// Like [#beginLeading], for a log that takes only the batches of another cluster. They keep
   /// their leader epochs, which are lower, so `leaderEpoch` does not enter the log.
   public long beginMirroring(int leaderEpoch) throws IOException {

@@ -307,6 +307,12 @@ public final class LogRecovery {
     if (lacksUnflushed) {
       lost.add(new OffsetRange(end, found.damage().nextOffset()));
     }
+    if (found.cases().contains(RecoveryCase.STILL_DAMAGED)) {
+      // An earlier start may have ended between its salvage and this report.
+      LostOffsets.read(disk, directory).orElse(List.of()).stream()
+          .filter(range -> range.to() > found.damage().lostFrom())
+          .forEach(lost::add);
+    }
     producers.reportOpenAt(LostOffsets.merged(lost), files, segments.all());
     segments.force();
     return new Opened(

@@ -94,7 +94,8 @@ final class RecoveredProducers {
     // A crash may have come between a restart from the store and its checkpoint.
     boolean isRestarted = lastSnapshot < 0 && files.hasSnapshot(segments.getFirst().baseOffset());
     if (!areThere && !isRestarted) {
-      return new Collected(states, -1);
+      // The next roll has to supersede that snapshot, which may have a transaction open.
+      return new Collected(states, files.hasSnapshot(lastSnapshot) ? lastSnapshot : -1);
     }
     ProducerReplay replay = replay(segments, states).load(files, endOffset);
     findings.note(replay.snapshotOffset() < lastSnapshot, RecoveryCase.SNAPSHOT_REBUILT);

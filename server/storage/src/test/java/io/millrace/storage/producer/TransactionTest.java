@@ -462,4 +462,23 @@ final class TransactionTest {
     open();
     assertThat(log.firstUnstableOffset()).isEqualTo(Long.MAX_VALUE);
   }
+
+  @Test
+  void aSnapshotWithAnOpenTransactionIsSupersededAfterACrash(@TempDir Path copy)
+      throws IOException {
+    appendInTransaction(log, 1, 0, 0, 2);
+    log.reshaping().roll(0);
+    end(log, 1, 0, true);
+    log.flush();
+    assertThat(lastStableOffset(3)).isEqualTo(3);
+    log.expireProducers(Long.MAX_VALUE / 2, 1);
+    assertThat(log.view().producerEntries()).isZero();
+    directory.checkpoint();
+    Fixture.copy(path, copy);
+
+    try (LogDirectory crashed = Fixture.open(copy)) {
+      Fixture.openLog(crashed, SMALL_SEGMENTS).reshaping().roll(0);
+      assertThat(Fixture.names(copy)).contains(LogNames.file(3, LogNames.SNAPSHOT));
+    }
+  }
 }

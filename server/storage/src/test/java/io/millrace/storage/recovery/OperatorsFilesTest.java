@@ -142,8 +142,10 @@ final class OperatorsFilesTest {
     assertThat(isDamaged(data)).isFalse();
   }
 
-  @Test
-  void offsetsAreSkippedAfterAPowerLossHasTakenCommittedRecords() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void offsetsAreSkippedAfterAPowerLossHasTakenCommittedRecords(boolean stopsBeforeLeading)
+      throws IOException {
     LogConfig cached = ConfigBuilder.from(Fixture.CONFIG).durability(Durability.REPLICATED).build();
     try (LogDirectory directory = Fixture.open(data)) {
       PartitionLog log = Fixture.openLog(directory, cached);
@@ -161,9 +163,13 @@ final class OperatorsFilesTest {
       assertThat(log.damage().cases()).contains(RecoveryCase.UNFLUSHED_LOST);
       assertThat(log.damage().lostOffsets()).as("a follower would copy them").isEmpty();
       log.setHighWatermark(() -> 0);
-      disk.isFull = true;
-      assertThatThrownBy(() -> log.beginLeading(1, false)).isInstanceOf(IOException.class);
-      disk.isFull = false;
+      if (stopsBeforeLeading) {
+        log.retainLostOffsets();
+      } else {
+        disk.isFull = true;
+        assertThatThrownBy(() -> log.beginLeading(1, false)).isInstanceOf(IOException.class);
+        disk.isFull = false;
+      }
     }
     try (LogDirectory directory = Fixture.open(copy)) {
       PartitionLog log = Fixture.openLog(directory, cached);
