@@ -465,6 +465,14 @@ public final class ReplicaMoves implements Closeable {
       move.tellAgain = clock.deadlineIn(PATIENCE);
       Uuid target = move.target.directoryId();
       boolean isNamed = named(partition).filter(target::equals).isPresent();
+      if (isNamed
+          && metadata
+              .inForce()
+              .partition(partition)
+              .filter(each -> each.directory(brokerId).equals(target))
+              .isEmpty()) {
+        return; // That change is still to be applied here, and may finish the move.
+      }
       assignments.assign(
           log.source().topicId(), partition, isNamed ? log.from().directoryId() : target);
     } finally {

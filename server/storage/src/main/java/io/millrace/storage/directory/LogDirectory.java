@@ -656,6 +656,12 @@ public final class LogDirectory implements Closeable {
       throw e;
     }
     deleteOnlyLog(partition);
+    // After a power loss the old log must not be back, since the new one takes records from now on.
+    try {
+      disk.forceDirectory(path);
+    } catch (IOException e) {
+      throw home.failure().happen(e);
+    }
   }
 
   private void deleteOnlyLog(TopicPartition partition) throws IOException {
