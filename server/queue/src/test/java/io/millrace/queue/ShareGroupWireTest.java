@@ -302,4 +302,13 @@ final class ShareGroupWireTest extends QueueOnTheWire {
             MetricsPage.of(broker).value("millrace_coordinator_state_bytes{coordinator=\"share\"}")
                 == 0);
   }
+
+  @Test
+  void aResponseEndsWhereTheMemoryDoes() throws Exception {
+    for (int i = 0; i < 10; i++) {
+      client.append("t", 0, Batches.sized(300_000));
+    }
+    assertThat(acquired(send(samples.fetch(0).maxBytes(8 << 20).maxWaitMs(60_000))))
+        .containsExactly("0-3x1");
+  }
 }

@@ -177,6 +177,12 @@ final class Dispenser {
       }
       long charged = window.heapBytes();
       while (acquisition.room() > 0) {
+        // Many fetches may have begun while there was room.
+        if (acquisition.count() > 0
+            ? !services.memory().hasRoom()
+            : services.memory().isOverdrawn()) {
+          return respond(acquisition.count() > 0, now);
+        }
         long ready = window.nextReady(from);
         boolean readsOn =
             window.nextUnread() < Math.min(ready, end)
@@ -296,7 +302,7 @@ final class Dispenser {
 
   /// Sends a batch whole, unless less than half of it is acquired. Returns whether the response
   /// refers to the batch's buffer.
-  private static boolean add(BatchCursor batch, List<Acquired> acquired, Batches batches) {
+  private boolean add(BatchCursor batch, List<Acquired> acquired, Batches batches) {
     long count = 0;
     for (Acquired range : acquired) {
       count += range.last() - range.first() + 1;
@@ -315,7 +321,8 @@ final class Dispenser {
           }
           return record.offset() >= acquired.get(next[0]).first();
         };
-    ByteBuffer excerpt = BatchFilter.excerpt(batch, isAcquired, acquired.getLast().last());
+    ByteBuffer excerpt =
+        laneOf(batch).run(() -> BatchFilter.excerpt(batch, isAcquired, acquired.getLast().last()));
     batches.add(excerpt);
     // An excerpt that would not be smaller is the batch itself.
     return excerpt.remaining() >= batch.sizeInBytes();
