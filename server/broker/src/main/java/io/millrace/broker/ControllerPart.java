@@ -24,6 +24,7 @@ import io.millrace.host.Clock;
 import io.millrace.host.Host;
 import io.millrace.listeners.StoreChanges;
 import io.millrace.listeners.metrics.MetricSource;
+import io.millrace.listeners.net.UrgentApis;
 import io.millrace.listeners.request.ApiRegistry;
 import io.millrace.listeners.request.OwnRequests;
 import io.millrace.listeners.route.Route;
@@ -108,7 +109,7 @@ final class ControllerPart implements Part {
         new QuorumChannel(
             clock,
             node.clusterId(),
-            new PeerCalls(host, forwarding, network, QuorumChannel.URGENT),
+            new PeerCalls(host, forwarding, network, UrgentApis.ALL),
             runtime,
             this::answerOwn,
             isViewStale);

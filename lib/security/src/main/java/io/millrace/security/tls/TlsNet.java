@@ -31,7 +31,13 @@ record TlsNet(Net plain, Tls tls, TlsWork work) implements Net {
 
     @Override
     public Connection accept() throws IOException {
-      return tls.accept(listener.accept(), work);
+      Connection plain = listener.accept();
+      try {
+        return tls.accept(plain, work);
+      } catch (OutOfMemoryError e) {
+        plain.close();
+        throw e;
+      }
     }
 
     @Override

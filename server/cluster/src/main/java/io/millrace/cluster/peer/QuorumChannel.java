@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +23,6 @@ import org.slf4j.LoggerFactory;
 /// A [ControllerChannel] to the leader of the metadata quorum. Requests to this node itself stay
 /// in-process.
 public final class QuorumChannel implements ControllerChannel {
-  /// The requests that a node needs for its own work. The question for the committed offset is
-  /// among them because it is brief, and has no time for a handshake.
-  public static final Set<ApiKey> URGENT =
-      Set.of(
-          ApiKey.BROKER_HEARTBEAT,
-          ApiKey.BROKER_REGISTRATION,
-          ApiKey.CONTROLLER_REGISTRATION,
-          ApiKey.ALTER_PARTITION,
-          ApiKey.FOLLOW_METADATA,
-          ApiKey.ASSIGN_REPLICAS_TO_DIRS,
-          ApiKey.ALLOCATE_PRODUCER_IDS);
 
   private static final Logger LOG = LoggerFactory.getLogger(QuorumChannel.class);
 

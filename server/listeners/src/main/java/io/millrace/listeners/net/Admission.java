@@ -17,16 +17,19 @@ import org.slf4j.LoggerFactory;
 final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
-  /// Other nodes may exceed the capacity by this many, so that clients cannot lock them out. The
-  /// reserve of descriptors covers that.
+  /// The controller listener may exceed the capacity by this many, so that clients cannot lock
+  /// other nodes out. The reserve of descriptors covers that.
   private static final int FOR_NODES = 64;
 
-  /// The part of these that the inter-broker listener may take. The rest stays for the quorum.
+  /// The same for the inter-broker listener.
   private static final int FOR_BROKERS = 40;
 
   /// The part of those that addresses may take from which no node has connected. Clients that retry
   /// would otherwise occupy all of them with handshakes.
   private static final int FOR_UNKNOWN = 28;
+
+  /// The part of [#FOR_NODES] that forwarded requests may not take from heartbeats and the quorum.
+  private static final int FOR_URGENT = 16;
 
   private static final int MAX_NODE_ADDRESSES = 1_000;
 
@@ -34,6 +37,7 @@ final class Admission {
   private final SequencedSet<String> nodeAddresses = new LinkedHashSet<>();
 
   private final Map<String, Integer> countByAddress = new HashMap<>();
+  private final Map<String, Integer> nodeCountByAddress = new HashMap<>();
   private final Map<String, Integer> countByListener = new HashMap<>();
 
   /// The number of connections that count for `max.connections`.
@@ -102,6 +106,14 @@ final class Admission {
   }
 
   private Optional<String> shortage(String listener, int allowance) {
+    int ofListener = countByListener.getOrDefault(listener, 0);
+    int max = limits.maxByListener().getOrDefault(listener, Integer.MAX_VALUE);
+    return ofListener - (isInterBroker(listener) ? allowance : 0) >= max
+        ? Optional.of("its listener has " + ofListener + " (max.connections)")
+        : shortageOfNode(listener, allowance);
+  }
+
+  private Optional<String> shortageOfNode(String listener, int allowance) {
     if (total - allowance >= capacity.count()) {
       return Optional.of(
           "there are " + total + ", which is all that the limit of open files allows (ulimit -n)");
@@ -126,6 +138,11 @@ final class Admission {
     return Optional.empty();
   }
 
+  /// Why the controller listener has only places for urgent requests left; empty if it has others.
+  Optional<String> lastPlaces(String listener) {
+    return shortageOfNode(listener, FOR_NODES - FOR_URGENT);
+  }
+
   /// Admits and counts a connection, or returns the reason for rejecting it. During a [#shortage],
   /// the caller has to make sure that the connection is a node's.
   Optional<String> enter(String listener, String address) {
@@ -133,11 +150,7 @@ final class Admission {
     if (shortage.isPresent()) {
       return shortage;
     }
-    int ofListener = countByListener.getOrDefault(listener, 0);
-    if (ofListener >= limits.maxByListener().getOrDefault(listener, Integer.MAX_VALUE)) {
-      return Optional.of("its listener has " + ofListener + " (max.connections)");
-    }
-    int ofAddress = countByAddress.getOrDefault(address, 0);
+    int ofAddress = countsByAddress(listener).getOrDefault(address, 0);
     if (ofAddress >= maxByAddress.getOrDefault(address, limits.maxPerAddress())) {
       return Optional.of("its address has " + ofAddress + " (max.connections.per.ip)");
     }
@@ -148,8 +161,8 @@ final class Admission {
     }
     total++;
     totalBytes += capacity.bytesOf(listener);
-    countByListener.put(listener, ofListener + 1);
-    countByAddress.put(address, ofAddress + 1);
+    countByListener.merge(listener, 1, Integer::sum);
+    countsByAddress(listener).put(address, ofAddress + 1);
     return Optional.empty();
   }
 
@@ -168,7 +181,15 @@ final class Admission {
     if (isInterBroker(listener)) {
       return reservedByQuorum + (nodeAddresses.contains(address) ? FOR_BROKERS : FOR_UNKNOWN);
     }
-    return limits.exempt().contains(listener) ? FOR_NODES : 0;
+    if (!limits.exempt().contains(listener)) {
+      return 0;
+    }
+    return reservedByQuorum < FOR_NODES ? FOR_NODES + FOR_BROKERS : FOR_NODES;
+  }
+
+  /// Clients on a broker's host must not lock out its heartbeats.
+  private Map<String, Integer> countsByAddress(String listener) {
+    return limits.exempt().contains(listener) ? nodeCountByAddress : countByAddress;
   }
 
   private boolean isInterBroker(String listener) {
@@ -203,7 +224,7 @@ final class Admission {
     total--;
     totalBytes -= capacity.bytesOf(listener);
     countByListener.merge(listener, -1, Admission::sumOrNone);
-    countByAddress.merge(address, -1, Admission::sumOrNone);
+    countsByAddress(listener).merge(address, -1, Admission::sumOrNone);
   }
 
   @SuppressWarnings("NullAway") // null removes the entry

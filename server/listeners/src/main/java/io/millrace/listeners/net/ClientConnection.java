@@ -83,6 +83,9 @@ public final class ClientConnection {
   /// See [#admitOnlyNode]. Null once the connection is admitted.
   private volatile @Nullable String shortage;
 
+  /// See [#admitOnlyUrgent].
+  private boolean needsUrgent;
+
   /// When the last complete request arrived.
   private volatile long lastRequestNanos;
 
@@ -220,6 +223,12 @@ public final class ClientConnection {
     shortage = reason;
   }
 
+  /// Like [#admitOnlyNode], but the first request after the login has to be among the [UrgentApis].
+  void admitOnlyUrgent(String reason) {
+    needsUrgent = true;
+    shortage = reason;
+  }
+
   /// Whether it is beyond the capacity, and has had `nanos` to show that it is a node's.
   boolean isOnProbationFor(long now, long nanos) {
     return shortage != null && now - openedNanos >= nanos;
@@ -232,10 +241,10 @@ public final class ClientConnection {
 
   private boolean isAdmitted(ByteBuffer frame) {
     String reason = shortage;
-    if (reason == null) {
+    if (reason == null || (needsUrgent && UrgentApis.isHandshake(frame))) {
       return true;
     }
-    if (hasNodeId(frame)) {
+    if (needsUrgent ? UrgentApis.isUrgent(frame) : hasNodeId(frame)) {
       shortage = null;
       return true;
     }

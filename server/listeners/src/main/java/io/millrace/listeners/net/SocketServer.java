@@ -353,7 +353,7 @@ public final class SocketServer {
         }
       } catch (ClosedChannelException e) {
         return;
-      } catch (IOException e) {
+      } catch (IOException | OutOfMemoryError e) {
         LOG.warn("Cannot accept a connection on {}: {}", listener.endpoint(), e.getMessage());
         host.clock().sleep(ACCEPT_RETRY);
       }
@@ -448,6 +448,7 @@ public final class SocketServer {
     }
     if (entrance.peers() == Peers.NODES) {
       connection.reserveForNode();
+      admission.lastPlaces(name).ifPresent(connection::admitOnlyUrgent);
     } else {
       shortage.ifPresent(connection::admitOnlyNode);
     }

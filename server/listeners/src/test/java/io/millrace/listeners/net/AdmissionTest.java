@@ -173,4 +173,39 @@ final class AdmissionTest {
       assertThat(admission.enter("CONTROLLER", "10.0.0.2")).isEmpty();
     }
   }
+
+  @Test
+  void theLimitOfTheBrokersListenerLeavesTheReserveToo() {
+    Admission admission = admission(limits(ANY, ANY, ""));
+    admission.setCapacity(
+        new ConnectionCapacity(ANY, Long.MAX_VALUE, ANY, Set.of(), Optional.of("FEW")));
+    assertThat(admission.enter("FEW", "10.0.0.1")).isEmpty();
+    assertThat(admission.shortage("FEW")).contains("its listener has 1 (max.connections)");
+    assertThat(admission.enter("FEW", "10.0.0.2")).isEmpty();
+  }
+
+  @Test
+  void clientsOnTheHostOfABrokerDoNotCountAgainstItsHeartbeats() {
+    Admission admission = admission(limits(ANY, 1, ""));
+    assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
+    assertThat(admission.enter("CONTROLLER", "10.0.0.1")).isEmpty();
+    assertThat(admission.enter("CONTROLLER", "10.0.0.1")).isPresent();
+  }
+
+  @Test
+  void clientsThatRetryLeaveTheLastPlacesOfTheController() {
+    Admission admission = admission(limits(ANY, ANY, ""));
+    admission.setCapacity(
+        new ConnectionCapacity(1, Long.MAX_VALUE, ANY, Set.of(), Optional.of("A")));
+    while (admission.lastPlaces("CONTROLLER").isEmpty()) {
+      assertThat(admission.enter("CONTROLLER", "10.0.0.2")).isEmpty();
+    }
+    for (int i = 0; i < 100; i++) {
+      var _ = admission.enter("A", "10.0.0.1");
+    }
+    for (int i = 0; i < 16; i++) {
+      assertThat(admission.enter("CONTROLLER", "10.0.0.2")).isEmpty();
+    }
+    assertThat(admission.enter("CONTROLLER", "10.0.0.2")).isPresent();
+  }
 }

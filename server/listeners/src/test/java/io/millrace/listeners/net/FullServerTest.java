@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.config.ListenerSecurity;
+import io.millrace.connection.ConnectionPool;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;
 import io.millrace.listeners.login.ListenerAuthenticator;
@@ -13,6 +14,8 @@ import io.millrace.listeners.request.Reply;
 import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.BrokerHeartbeatRequest;
+import io.millrace.protocol.message.BrokerHeartbeatResponse;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 final class FullServerTest {
@@ -93,6 +97,64 @@ final class FullServerTest {
       simulation.runFor(Duration.ofSeconds(5));
       assertThat(served.clientIds()).as("a node displaces a silent client").contains("node-3");
       assertThat(server.connectionCounts()).containsEntry("A", 3);
+    }
+  }
+
+  private record Heartbeats(List<String> clientIds) implements ApiHandler<BrokerHeartbeatRequest> {
+    @Override
+    public ApiKey api() {
+      return ApiKey.BROKER_HEARTBEAT;
+    }
+
+    @Override
+    public Reply handle(BrokerHeartbeatRequest request, RequestContext context) {
+      clientIds.add(context.clientId());
+      return new Reply.Now(BrokerHeartbeatResponse.builder().build());
+    }
+  }
+
+  @Test
+  void otherRequestsOfNodesLeaveRoomForAHeartbeat() {
+    try (Simulation simulation = new Simulation(1)) {
+      SimulatedHost host = simulation.host("server");
+      List<String> served = new ArrayList<>();
+      SocketServer server =
+          new SocketServer(
+              host, PausedClientTest.limits(), new RequestMemory(4 << 20), (_, _) -> Duration.ZERO);
+      server.limitConnections(
+          new AdmissionLimits(1_000, new TreeMap<>(), 1_000, new TreeMap<>(), Set.of("C")));
+      server.limitTo(
+          new ConnectionCapacity(1, Long.MAX_VALUE, 1_000, Set.of(), Optional.empty()), _ -> {});
+      var logins =
+          new ListenerAuthenticator(
+              host, ListenerSecurity.NONE, () -> ClusterImage.EMPTY, Optional.empty());
+      var apis = new ApiRegistry(List.of(new Served(served), new Heartbeats(served)));
+      simulation.run(
+          host, "start", () -> server.serveNodes("C", host.net().listen(ADDRESS), logins, apis));
+
+      SimulatedHost broker = simulation.host("broker");
+      simulation.run(
+          broker,
+          "requests",
+          () -> {
+            for (int i = 0; i < 100; i++) {
+              broker
+                  .net()
+                  .connect(ADDRESS, Deadline.NEVER)
+                  .write(PausedClientTest.request(10, "node-2"));
+              broker.clock().sleep(Duration.ofMillis(50));
+            }
+            try (ConnectionPool pool = new ConnectionPool(broker, "node-3", 1 << 20)) {
+              var _ =
+                  pool.call(
+                      ADDRESS,
+                      ApiKey.BROKER_HEARTBEAT,
+                      (short) 1,
+                      BrokerHeartbeatRequest.builder().build(),
+                      Deadline.NEVER);
+            }
+          });
+      assertThat(served).hasSize(49).endsWith("node-3");
     }
   }
 
