@@ -3,10 +3,12 @@ package io.millrace.listeners.net;
 import io.millrace.host.Net;
 import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -38,6 +40,7 @@ final class Admission {
 
   private final Map<String, Integer> countByAddress = new HashMap<>();
   private final Map<String, Integer> nodeCountByAddress = new HashMap<>();
+  private final Set<String> nodeListeners = new HashSet<>();
   private final Map<String, Integer> countByListener = new HashMap<>();
 
   /// The number of connections that count for `max.connections`.
@@ -140,7 +143,9 @@ final class Admission {
 
   /// Why the controller listener has only places for urgent requests left; empty if it has others.
   Optional<String> lastPlaces(String listener) {
-    return shortageOfNode(listener, FOR_NODES - FOR_URGENT);
+    int others = FOR_NODES - FOR_URGENT;
+    // Small connections can use up their number before their memory.
+    return shortageOfNode(listener, reservedByQuorum >= others ? 0 : others);
   }
 
   /// Admits and counts a connection, or returns the reason for rejecting it. During a [#shortage],
@@ -189,7 +194,7 @@ final class Admission {
 
   /// Clients on a broker's host must not lock out its heartbeats.
   private Map<String, Integer> countsByAddress(String listener) {
-    return limits.exempt().contains(listener) ? nodeCountByAddress : countByAddress;
+    return nodeListeners.contains(listener) ? nodeCountByAddress : countByAddress;
   }
 
   private boolean isInterBroker(String listener) {
@@ -199,6 +204,11 @@ final class Admission {
   /// Whether another broker would connect like this.
   boolean mayBeBroker(String listener, String address) {
     return isInterBroker(listener) && nodeAddresses.contains(address);
+  }
+
+  /// Notes that only nodes use a listener, before its first connection.
+  void noteNodeListener(String listener) {
+    nodeListeners.add(listener);
   }
 
   /// Notes that a node has this address.

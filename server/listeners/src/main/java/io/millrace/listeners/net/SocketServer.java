@@ -225,6 +225,12 @@ public final class SocketServer {
   /// Like [#serve], for a listener that only other nodes use.
   public void serveNodes(
       String name, Net.Listener listener, ListenerAuthenticator logins, ApiRegistry apis) {
+    lock.lock();
+    try {
+      admission.noteNodeListener(name);
+    } finally {
+      lock.unlock();
+    }
     listen(listener, new ListenerContext(name, logins::open, apis, Peers.NODES));
   }
 

@@ -187,6 +187,7 @@ final class AdmissionTest {
   @Test
   void clientsOnTheHostOfABrokerDoNotCountAgainstItsHeartbeats() {
     Admission admission = admission(limits(ANY, 1, ""));
+    admission.noteNodeListener("CONTROLLER");
     assertThat(admission.enter("A", "10.0.0.1")).isEmpty();
     assertThat(admission.enter("CONTROLLER", "10.0.0.1")).isEmpty();
     assertThat(admission.enter("CONTROLLER", "10.0.0.1")).isPresent();
