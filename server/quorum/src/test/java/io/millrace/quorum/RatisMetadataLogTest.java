@@ -37,6 +37,9 @@ class RatisMetadataLogTest {
   @Test
   void recordsArriveEverywhereInTheSameOrderAtTheOffsetsThatWerePromised() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.electAfter(
+          Duration.ofSeconds(5)); // The test needs one leader, also on a busy machine.
+
       quorum.startAll(1, 2, 3);
       TestQuorum.Node leader = quorum.leader();
       int epoch = leader.recorder().leadingEpoch();
