@@ -6,6 +6,9 @@ import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -142,10 +145,23 @@ final class AddVoter extends AdminCommand {
             .flatMap(node -> node.listeners().stream())
             .map(listener -> new Net.Endpoint(listener.host(), listener.port()).toString())
             .toList();
-    if (addresses.stream().noneMatch(wanted.toString()::equalsIgnoreCase)) {
+    if (addresses.stream().noneMatch(each -> isSame(Net.Endpoint.parse(each), wanted))) {
       throw new IOException(
           "node %d is a voter already, at %s and not at %s. Give a new node another id. To move this one, run 'millrace cluster remove-voter %d' first"
               .formatted(id, String.join(", ", addresses), wanted, id));
+    }
+  }
+
+  /// A sole voter describes itself by its own name for the address.
+  private static boolean isSame(Net.Endpoint one, Net.Endpoint other) {
+    try {
+      return one.port() == other.port()
+          && (one.host().equalsIgnoreCase(other.host())
+              || !Collections.disjoint(
+                  List.of(InetAddress.getAllByName(one.host())),
+                  List.of(InetAddress.getAllByName(other.host()))));
+    } catch (UnknownHostException e) {
+      return false;
     }
   }
 

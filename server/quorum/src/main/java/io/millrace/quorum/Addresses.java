@@ -2,14 +2,19 @@ package io.millrace.quorum;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.host.Host;
 import io.millrace.metadata.log.Quorum.Voter;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
@@ -25,11 +30,16 @@ import org.slf4j.LoggerFactory;
 /// addresses ([RatisQuorum#keepAddresses]).
 ///
 /// If this node's address is unchanged, the configured addresses may be the older ones, because a
-/// voter can also be moved by removing it and adding it again.
+/// voter can also be moved by removing it and adding it again. A node may also have been added
+/// under another of its names. So a voter that responds only at its stored address keeps that
+/// ([#check]).
 final class Addresses {
   private static final Logger LOG = LoggerFactory.getLogger(Addresses.class);
   private static final Duration PATIENCE = Duration.ofSeconds(2);
   private static final Duration REMINDER = Duration.ofMinutes(1);
+
+  private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration CHECK_PAUSE = Duration.ofMillis(500);
 
   private final Voter self;
 
@@ -38,6 +48,11 @@ final class Addresses {
 
   /// The configured voters.
   private final Map<RaftPeerId, Voter> configured = new HashMap<>();
+
+  /// Where each voter has last responded, by its stored address.
+  private final Map<Voter, Voter> found = new ConcurrentHashMap<>();
+
+  private final Set<Voter> beingChecked = ConcurrentHashMap.newKeySet();
 
   /// When to log next why no leader is in contact. Used by one task.
   private Deadline nextWarning = Deadline.NEVER;
@@ -51,6 +66,82 @@ final class Addresses {
   /// Whether the voters' addresses differ from those stored in `kept`.
   boolean haveChanged(RaftConfiguration kept) {
     @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
+    return own != null && seemChanged(kept) && !staysAt(Peers.voter(own));
+  }
+
+  private boolean staysAt(Voter stored) {
+    return stored.equals(found.get(stored));
+  }
+
+  private Voter configured(Voter stored) {
+    return configured.getOrDefault(Peers.id(stored), stored);
+  }
+
+  /// The voters whose configured address may be newer than the stored one.
+  private Stream<Voter> inDoubt(RaftConfiguration kept) {
+    return seemChanged(kept)
+        ? Peers.voters(kept.getCurrentPeers()).stream()
+            .filter(each -> !isAt(each, configured(each)))
+        : Stream.empty();
+  }
+
+  /// Whether [#now] has confirmed addresses for all voters.
+  boolean areChecked(RaftConfiguration kept) {
+    return inDoubt(kept).allMatch(found::containsKey);
+  }
+
+  /// Finds out in the background where the voters respond. Called regularly.
+  ///
+  /// @param direct a transport without [#redirect]
+  void check(RaftConfiguration kept, Host host, QuorumTransport direct) {
+    for (Voter stored : inDoubt(kept).toList()) {
+      if (beingChecked.add(stored)) {
+        host.tasks()
+            .start(
+                "metadata-address",
+                () -> {
+                  locate(stored, host.clock(), direct);
+                  host.clock().sleep(CHECK_PAUSE);
+                  beingChecked.remove(stored);
+                });
+      }
+    }
+  }
+
+  private void locate(Voter stored, Clock clock, QuorumTransport direct)
+      throws InterruptedException {
+    Voter other = configured(stored);
+    if (responds(other, clock, direct)) {
+      found.put(stored, other);
+    } else if (!responds(stored, clock, direct)) {
+      // Behind address translation, a node may not reach itself.
+      if (stored.nodeId() == self.nodeId()) {
+        found.putIfAbsent(stored, other);
+      }
+    } else if (!staysAt(stored) && !responds(other, clock, direct)) { // It may have just started.
+      found.put(stored, stored);
+      LOG.warn(
+          "Voter {} responds at {}:{}, not at {}:{}. Replace this node's controller.quorum.voters with controller.quorum.bootstrap.servers",
+          stored.nodeId(),
+          stored.host(),
+          stored.port(),
+          other.host(),
+          other.port());
+    }
+  }
+
+  private static boolean responds(Voter voter, Clock clock, QuorumTransport direct)
+      throws InterruptedException {
+    try {
+      var _ = direct.call(voter, RpcMessage.ping(), clock.deadlineIn(PING_TIMEOUT));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private boolean seemChanged(RaftConfiguration kept) {
+    @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
     return own != null
         && configured.containsKey(own.getId())
         && !isAt(self(kept), Peers.voter(own));
@@ -59,7 +150,7 @@ final class Addresses {
   /// This node with its current address. If it was removed and added at another one, its configured
   /// voters may still have the old address. They are the newer ones only if they give all voters
   /// new addresses, and this node its own port: a listener need not show a new host name.
-  Voter self(RaftConfiguration kept) {
+  private Voter self(RaftConfiguration kept) {
     List<Voter> voters = Peers.voters(kept.getCurrentPeers());
     boolean haveAllMoved =
         self.port() == listening.port()
@@ -74,7 +165,13 @@ final class Addresses {
 
   /// Returns the voter with its current address.
   Voter now(RaftConfiguration kept, Voter voter) {
-    return haveChanged(kept) ? configured.getOrDefault(Peers.id(voter), voter) : voter;
+    return haveChanged(kept) && !staysAt(voter) ? configured(voter) : voter;
+  }
+
+  /// Like [#now], for brokers. A sole voter can move without any change of the configured voters.
+  Voter described(RaftConfiguration kept, Voter voter) {
+    boolean isSole = kept.getCurrentPeers().size() == 1 && Peers.id(voter).equals(Peers.id(self));
+    return isSole && !staysAt(voter) ? self : now(kept, voter);
   }
 
   /// Calls voters at the addresses that `now` returns. These are the configured addresses, which

@@ -56,13 +56,21 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
     }
   }
 
+  /// False also if `from` runs an earlier version. Throws if it does not respond.
+  boolean reaches(Voter from, Voter to) throws IOException, InterruptedException {
+    return RpcMessage.kind(askToProbe(from, to)) == RpcMessage.ANSWER;
+  }
+
+  private ByteBuffer askToProbe(Voter from, Voter to) throws IOException, InterruptedException {
+    return transport.call(
+        from,
+        RpcMessage.of(RpcMessage.PROBE, Peers.encode(to)),
+        clock.deadlineIn(TIMEOUT.plusSeconds(1)));
+  }
+
   private void checkLink(Voter from, Voter to) throws IOException, InterruptedException {
     try {
-      ByteBuffer response =
-          transport.call(
-              from,
-              RpcMessage.of(RpcMessage.PROBE, Peers.encode(to)),
-              clock.deadlineIn(TIMEOUT.plusSeconds(1)));
+      ByteBuffer response = askToProbe(from, to);
       if (!RpcMessage.isUnknownKind(response)) {
         var _ = RpcMessage.answered(response);
       }
@@ -74,8 +82,8 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
     }
   }
 
-  /// Brokers call a leader at the address that it names itself, and so does a leader with a former
-  /// voter.
+  /// Brokers call a sole voter at the address that it names itself, and so does a leader with a
+  /// former voter.
   private List<Voter> checkOwnAddress(Voter node) throws IOException, InterruptedException {
     ByteBuffer response = call(node, RpcMessage.of(RpcMessage.OWN_ADDRESS, ByteBuffer.allocate(0)));
     if (RpcMessage.isUnknownKind(response) || !RpcMessage.answered(response).hasRemaining()) {

@@ -61,6 +61,9 @@ final class Membership {
   private volatile Deadline nextConfirmation;
   private volatile Deadline replacedAt = Deadline.NEVER;
 
+  /// The address at which the quorum has last had this node.
+  private volatile @Nullable Voter stored;
+
   /// The role last set in the engine, which starts as a voter. Null if another class has set it.
   @GuardedBy("lock")
   private @Nullable Boolean isVoter = true;
@@ -108,6 +111,14 @@ final class Membership {
       if (newest.getCurrentPeers().isEmpty()) {
         return; // a new node that has not been added yet
       }
+      Stream.of(
+              newest.getCurrentPeers(),
+              newest.getPreviousPeers(),
+              newest.getCurrentPeers(RaftPeerRole.LISTENER))
+          .flatMap(Collection::stream)
+          .filter(peer -> peer.getId().equals(self.getId()))
+          .findFirst()
+          .ifPresent(peer -> stored = Peers.voter(peer));
       boolean votes = isAmong(newest.getCurrentPeers());
       boolean stands = votes && !(isCatchingUp && newest.getCurrentPeers().size() == 1);
       if (!Objects.equals(stands, isVoter) && engine.standForElection(stands)) {
@@ -266,7 +277,19 @@ final class Membership {
   }
 
   private ByteBuffer request(Voter to) throws IOException, InterruptedException {
-    ByteBuffer message = RpcMessage.of(RpcMessage.OBSERVE, Peers.encode(Peers.voter(self)));
+    ByteBuffer message = RpcMessage.of(RpcMessage.OBSERVE, Peers.encode(addressFor(to)));
     return transport.call(to, message, host.clock().deadlineIn(ATTEMPT));
+  }
+
+  /// The address in the settings may never have been used, or be out of date. So this node keeps
+  /// its stored one if only that can be reached.
+  private Voter addressFor(Voter caller) throws IOException, InterruptedException {
+    Voter own = Peers.voter(self);
+    Voter earlier = stored;
+    if (earlier == null || Addresses.isAt(earlier, own)) {
+      return own;
+    }
+    LinkChecks links = new LinkChecks(host.clock(), transport);
+    return !links.reaches(caller, own) && links.reaches(caller, earlier) ? earlier : own;
   }
 }

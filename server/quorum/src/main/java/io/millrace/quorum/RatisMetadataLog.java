@@ -55,6 +55,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private final long incarnation;
   private final QuorumSettings settings;
   private final Addresses addresses;
+  private final QuorumTransport direct;
   private final QuorumTransport transport;
   private final VoteShadow shadow;
   private final SnapshotFiles snapshots;
@@ -93,6 +94,7 @@ public final class RatisMetadataLog implements MetadataLog {
     this.incarnation = host.entropy().nextLong();
     this.settings = settings;
     this.addresses = new Addresses(settings);
+    this.direct = transport;
     this.transport = Addresses.redirect(transport, this::withCurrentAddress);
     this.shadow = shadow;
     this.snapshots = new SnapshotFiles(host);
@@ -347,6 +349,7 @@ public final class RatisMetadataLog implements MetadataLog {
     public void review() throws IOException {
       RatisQuorum current = Objects.requireNonNull(quorum);
       var _ = current.describe();
+      addresses.check(division().getRaftConf(), host, direct);
       current.keepAddresses();
       running().retryFailedElection();
       membership.confirm();

@@ -111,7 +111,7 @@ final class RatisQuorum implements Quorum {
         leaderId == null ? NOBODY : Peers.nodeId(leaderId),
         Math.toIntExact(division.getInfo().getCurrentTerm()),
         machine.nextOffset(),
-        voters.stream().map(voter -> withCurrentAddress(kept, voter)).toList(),
+        voters.stream().map(voter -> addresses.described(kept, voter)).toList(),
         replicas,
         Nodes.of(kept).observers().stream().map(each -> replica(division, each)).toList());
   }
@@ -145,12 +145,6 @@ final class RatisQuorum implements Quorum {
     return voters.isEmpty() || following > voters.size() / 2;
   }
 
-  /// The voter with its current address. The log may still have the address from when it became a
-  /// voter.
-  private Voter withCurrentAddress(RaftConfiguration kept, Voter voter) {
-    return Peers.id(voter).equals(engine.id()) ? addresses.self(kept) : addresses.now(kept, voter);
-  }
-
   /// Stores the new addresses of moved voters in the quorum, if this node leads and all of them
   /// respond. Otherwise a node that is added later would not find them. Does not block; called
   /// periodically. Throws `IOException` once the engine is closed.
@@ -158,7 +152,10 @@ final class RatisQuorum implements Quorum {
     RaftServer.Division division = engine.division();
     RaftConfiguration kept = division.getRaftConf();
     boolean isDue =
-        addresses.haveChanged(kept) && division.getInfo().isLeaderReady() && doAllAnswer(kept);
+        addresses.haveChanged(kept)
+            && addresses.areChecked(kept)
+            && division.getInfo().isLeaderReady()
+            && doAllAnswer(kept);
     if (!isDue || !changing.tryLock()) {
       return;
     }
@@ -243,7 +240,7 @@ final class RatisQuorum implements Quorum {
       // A node of an earlier version has no metadata yet, and so may refuse brokers that it accepts
       // later.
       if (!response.candidate().equals(Candidate.UNKNOWN)) {
-        admission.checkReady(reached);
+        admission.checkReady(reached, response.incarnation());
       }
       replaceObserver(voter, now -> now.withVoter(voter), deadline);
     } finally {

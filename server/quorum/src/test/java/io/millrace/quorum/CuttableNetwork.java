@@ -28,6 +28,9 @@ final class CuttableNetwork {
   /// Further processes, which respond to pings only.
   final Set<Voter> twins = ConcurrentHashMap.newKeySet();
 
+  /// Second names of the nodes.
+  final Set<Voter> aliases = ConcurrentHashMap.newKeySet();
+
   private record Link(int from, int to) {}
 
   private final Clock clock;
@@ -210,7 +213,7 @@ final class CuttableNetwork {
             .encode();
       }
       @Nullable RatisMetadataLog node = nodes.get(to.nodeId());
-      if (node == null || !to.equals(whereItIs(to))) {
+      if (node == null || !(to.equals(whereItIs(to)) || aliases.contains(to))) {
         throw new ConnectException("connection refused");
       }
       answeredBy(to.nodeId()).incrementAndGet();

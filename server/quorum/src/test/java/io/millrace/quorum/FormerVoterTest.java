@@ -311,6 +311,52 @@ final class FormerVoterTest {
     }
   }
 
+  @Test
+  void itsOutdatedVotersDoNotMoveAnotherVoterBack() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.electAfter(Duration.ofSeconds(3));
+      quorum.startAll(1, 2);
+      quorum.commit("founded");
+      Voter first = TestQuorum.voter(1);
+      quorum.change(leader -> leader.removeVoter(1, first.directoryId(), Deadline.NEVER));
+      quorum.stop(1);
+      quorum.network.move(1, ".example");
+      Voter moved = quorum.network.whereItIs(first);
+      quorum.start(1, List.of());
+      quorum.change(leader -> leader.addVoter(moved, Deadline.NEVER));
+
+      Voter alias = secondAt("alias");
+      quorum.network.aliases.add(alias);
+      quorum.change(leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
+      quorum.change(leader -> leader.addVoter(alias, Deadline.NEVER));
+      quorum.awaitEverywhere(quorum.commit("added under another name"));
+
+      Quorum second = quorum.node(2).log().quorum();
+      while (!second.describe().voters().contains(moved)) {
+        quorum.host.clock().sleep(QuorumRpc.RETRY_PAUSE);
+      }
+      assertThat(second.describe().voters()).doesNotContain(first);
+    }
+  }
+
+  @Test
+  void itKeepsItsStoredAddressIfItAdvertisesAnUnreachableOne() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.startAll(1, 2, 3);
+      quorum.awaitEverywhere(quorum.commit("founded"));
+      quorum.stop(2);
+      quorum.network.move(2, ".private");
+      QuorumSettings settings = quorum.settings(2, List.of());
+      quorum.network.move(2, "");
+      TestQuorum.Node second = quorum.open(settings);
+      second.log().follow(second.recorder());
+      assertThat(second.log().quorum().describe().voters()).contains(SECOND);
+
+      quorum.change(leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
+      quorum.awaitEverywhere(quorum.commit("observed"));
+    }
+  }
+
   private static Voter secondAt(String host) {
     return new Voter(2, SECOND.directoryId(), SECOND.listener(), host, SECOND.port());
   }

@@ -41,7 +41,8 @@ public final class BrokerLinks {
       new ConcurrentSkipListMap<>(
           Comparator.comparingInt(ProbedVoter::nodeId)
               .thenComparing(ProbedVoter::host)
-              .thenComparingInt(ProbedVoter::port));
+              .thenComparingInt(ProbedVoter::port)
+              .thenComparingLong(ProbedVoter::incarnation));
 
   /// @param failures the last result of each broker, which is empty after a success
   private record Check(ProbedVoter candidate, Map<Integer, String> failures, Deadline expiry) {
@@ -57,7 +58,10 @@ public final class BrokerLinks {
   /// Waits until all `brokers` have connected to each address of a voter. They may change
   /// meanwhile.
   public void await(
-      List<Quorum.Voter> addresses, Supplier<List<Integer>> brokers, Deadline deadline)
+      List<Quorum.Voter> addresses,
+      long incarnation,
+      Supplier<List<Integer>> brokers,
+      Deadline deadline)
       throws CommandFailedException, InterruptedException {
     List<ProbedVoter> all =
         addresses.stream()
@@ -67,6 +71,7 @@ public final class BrokerLinks {
                         .nodeId(each.nodeId())
                         .host(each.host())
                         .port(each.port())
+                        .incarnation(incarnation)
                         .build())
             .toList();
     for (ProbedVoter each : all) {

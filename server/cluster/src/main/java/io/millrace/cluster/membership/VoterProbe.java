@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// A broker's side of [BrokerLinks]. Connects to the new voter that the response to a heartbeat
 /// names, and adds the result to a later heartbeat. Heartbeats do not wait for it.
 public final class VoterProbe implements ControllerChannel {
-  /// Includes the login.
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  /// Includes the login. The connection of a heartbeat may take as long.
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Tasks tasks;
   private final ControllerChannel controller;

@@ -31,6 +31,7 @@ final class BrokerLinksTest {
   private final SimulatedHost host = simulation.host("node");
   private final BrokerLinks links = new BrokerLinks(host.clock());
   private final Set<Integer> refusing = new HashSet<>();
+  private long incarnation;
   private List<String> hosts = List.of("host");
   private final List<Integer> running = new ArrayList<>(List.of(5));
   private final ControllerChannel controller =
@@ -72,6 +73,21 @@ final class BrokerLinksTest {
   void theAdvertisedAddressIsTriedToo() {
     hosts = List.of("host", "closed");
     run(probe, 1, () -> assertThat(add(2)).contains("cannot use it at closed:9093"));
+  }
+
+  @Test
+  void aRestartedVoterIsTriedAgain() {
+    running.add(6);
+    run(
+        probe,
+        1,
+        () -> {
+          assertThat(add(2)).contains("the brokers [6] have not tried");
+          running.removeLast();
+          refusing.add(2);
+          incarnation++;
+          assertThat(add(2)).contains("denied");
+        });
   }
 
   @Test
@@ -123,6 +139,7 @@ final class BrokerLinksTest {
           hosts.stream()
               .map(each -> new Quorum.Voter(id, Uuid.ZERO, "CONTROLLER", each, 9093))
               .toList(),
+          incarnation,
           () -> running,
           host.clock().deadlineIn(Duration.ofSeconds(9)));
       return "";

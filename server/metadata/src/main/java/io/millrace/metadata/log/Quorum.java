@@ -51,7 +51,8 @@ public interface Quorum {
     /// Called once the node has said that it is ready, just before it gets its vote.
     ///
     /// @param addresses the node at each address that others may call
-    default void checkReady(List<Voter> addresses)
+    /// @param incarnation differs after a restart of the node
+    default void checkReady(List<Voter> addresses, long incarnation)
         throws CommandFailedException, InterruptedException {}
 
     /// Whether an observer serves clients, so that the new voter must be able to send it the log.

@@ -41,9 +41,11 @@ record VoterAdmission(LocalController controller) {
           }
 
           @Override
-          public void checkReady(List<Quorum.Voter> addresses)
+          public void checkReady(List<Quorum.Voter> addresses, long incarnation)
               throws CommandFailedException, InterruptedException {
-            controller.brokerLinks().await(addresses, () -> brokersWithoutVote(id), deadline);
+            controller
+                .brokerLinks()
+                .await(addresses, incarnation, () -> brokersWithoutVote(id), deadline);
           }
 
           @Override
