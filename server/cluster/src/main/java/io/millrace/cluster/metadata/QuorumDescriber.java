@@ -32,7 +32,19 @@ public final class QuorumDescriber {
     Set<Integer> known = new HashSet<>();
     Stream.concat(now.replicas().stream(), now.observers().stream())
         .forEach(each -> known.add(each.nodeId()));
-    sessions.replicas().stream()
+    List<Quorum.Replica> brokers = sessions.replicas();
+    // A former voter that has returned as a broker alone leaves its observer behind.
+    observers.replaceAll(
+        observer ->
+            brokers.stream()
+                .filter(
+                    each ->
+                        each.nodeId() == observer.nodeId()
+                            && each.logEndOffset() > observer.logEndOffset())
+                .findFirst()
+                .map(each -> each.in(observer.directoryId()))
+                .orElse(observer));
+    brokers.stream()
         .filter(broker -> known.add(broker.nodeId()))
         .map(this::withDirectory)
         .forEach(observers::add);
