@@ -2,7 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
-import io.millrace.host.Host;
+import io.millrace.host.Tasks;
 import io.millrace.metadata.log.Quorum.Voter;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -31,16 +32,18 @@ import org.slf4j.LoggerFactory;
 ///
 /// If this node's address is unchanged, the configured addresses may be the older ones, because a
 /// voter can also be moved by removing it and adding it again. A node may also have been added
-/// under another of its names. So a voter that responds only at its stored address keeps that
-/// ([#check]).
+/// under another of its names. So a stored address that works stays, unless all voters have other
+/// ones that work too ([#check]).
 final class Addresses {
   private static final Logger LOG = LoggerFactory.getLogger(Addresses.class);
   private static final Duration PATIENCE = Duration.ofSeconds(2);
   private static final Duration REMINDER = Duration.ofMinutes(1);
 
-  private static final Duration PING_TIMEOUT = Duration.ofSeconds(3);
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[\\d.]+|\\[?::1]?");
   private static final Duration CHECK_PAUSE = Duration.ofMillis(500);
 
+  private final LinkChecks links;
+  private final long incarnation;
   private final Voter self;
 
   /// This node at the address of its listener, which may differ from the configured one.
@@ -52,12 +55,18 @@ final class Addresses {
   /// Where each voter has last responded, by its stored address.
   private final Map<Voter, Voter> found = new ConcurrentHashMap<>();
 
+  /// The voters for which [#found] is the result of a whole check.
+  private final Set<Voter> checked = ConcurrentHashMap.newKeySet();
+
   private final Set<Voter> beingChecked = ConcurrentHashMap.newKeySet();
 
   /// When to log next why no leader is in contact. Used by one task.
   private Deadline nextWarning = Deadline.NEVER;
 
-  Addresses(QuorumSettings settings) {
+  /// @param links without [#redirect]
+  Addresses(QuorumSettings settings, LinkChecks links, long incarnation) {
+    this.links = links;
+    this.incarnation = incarnation;
     this.self = settings.self();
     this.listening = settings.listening();
     settings.voters().forEach(voter -> configured.put(Peers.id(voter), voter));
@@ -74,7 +83,11 @@ final class Addresses {
   }
 
   private Voter configured(Voter stored) {
-    return configured.getOrDefault(Peers.id(stored), stored);
+    return isSelf(stored) ? self : configured.getOrDefault(Peers.id(stored), stored);
+  }
+
+  private boolean isSelf(Voter voter) {
+    return Peers.id(voter).equals(Peers.id(self));
   }
 
   /// The voters whose configured address may be newer than the stored one.
@@ -87,41 +100,48 @@ final class Addresses {
 
   /// Whether [#now] has confirmed addresses for all voters.
   boolean areChecked(RaftConfiguration kept) {
-    return inDoubt(kept).allMatch(found::containsKey);
+    return inDoubt(kept).allMatch(checked::contains);
   }
 
   /// Finds out in the background where the voters respond. Called regularly.
-  ///
-  /// @param direct a transport without [#redirect]
-  void check(RaftConfiguration kept, Host host, QuorumTransport direct) {
+  void check(RaftConfiguration kept, Tasks tasks) {
     for (Voter stored : inDoubt(kept).toList()) {
       if (beingChecked.add(stored)) {
-        host.tasks()
-            .start(
-                "metadata-address",
-                () -> {
-                  locate(stored, host.clock(), direct);
-                  host.clock().sleep(CHECK_PAUSE);
-                  beingChecked.remove(stored);
-                });
+        tasks.start(
+            "metadata-address",
+            () -> {
+              locate(kept, stored);
+              links.clock().sleep(CHECK_PAUSE);
+              beingChecked.remove(stored);
+            });
       }
     }
   }
 
-  private void locate(Voter stored, Clock clock, QuorumTransport direct)
-      throws InterruptedException {
+  private void locate(RaftConfiguration kept, Voter stored) throws InterruptedException {
     Voter other = configured(stored);
-    if (responds(other, clock, direct)) {
-      found.put(stored, other);
-    } else if (!responds(stored, clock, direct)) {
-      // Behind address translation, a node may not reach itself.
-      if (stored.nodeId() == self.nodeId()) {
-        found.putIfAbsent(stored, other);
-      }
-    } else if (!staysAt(stored) && !responds(other, clock, direct)) { // It may have just started.
-      found.put(stored, stored);
+    boolean isSole = kept.getCurrentPeers().size() == 1;
+    // A sole voter can only try its addresses itself. It always reaches its loopback address, and
+    // behind address translation never its public one.
+    boolean isOpenedUp = isSole && isLoopback(stored) && !isLoopback(other);
+    if (!isOpenedUp && works(kept, stored)) {
+      found.putIfAbsent(stored, stored); // The other address may take a timeout.
+      boolean renamesAll =
+          !configured.isEmpty() && inDoubt(kept).count() == kept.getCurrentPeers().size();
+      settle(stored, renamesAll && works(kept, other) ? other : stored);
+    } else if (isSole || works(kept, other)) {
+      settle(stored, other);
+    } else {
+      checked.remove(stored);
+    }
+  }
+
+  private void settle(Voter stored, Voter address) {
+    found.put(stored, address);
+    if (checked.add(stored) && address.equals(stored)) {
+      Voter other = configured(stored);
       LOG.warn(
-          "Voter {} responds at {}:{}, not at {}:{}. Replace this node's controller.quorum.voters with controller.quorum.bootstrap.servers",
+          "Voter {} stays at {}:{}, although this node's settings have it at {}:{}. To move it, see docs/cluster.md",
           stored.nodeId(),
           stored.host(),
           stored.port(),
@@ -130,20 +150,36 @@ final class Addresses {
     }
   }
 
-  private static boolean responds(Voter voter, Clock clock, QuorumTransport direct)
-      throws InterruptedException {
-    try {
-      var _ = direct.call(voter, RpcMessage.ping(), clock.deadlineIn(PING_TIMEOUT));
-      return true;
-    } catch (IOException e) {
-      return false;
+  private static boolean isLoopback(Voter voter) {
+    return LOOPBACK.matcher(voter.host()).matches();
+  }
+
+  /// An address of this node works if the running voters reach it there. Those of earlier versions
+  /// cannot be asked, and the settings decide.
+  private boolean works(RaftConfiguration kept, Voter address) throws InterruptedException {
+    List<Voter> others =
+        Peers.voters(kept.getCurrentPeers()).stream().filter(each -> !isSelf(each)).toList();
+    if (!isSelf(address) || others.isEmpty()) {
+      return links.responds(address);
     }
+    boolean isReached = false;
+    for (Voter other : others) {
+      try {
+        if (!links.reaches(now(kept, other), address, incarnation).orElse(isAt(address, self))) {
+          return false;
+        }
+        isReached = true;
+      } catch (IOException e) {
+        LOG.debug("Voter {} cannot try this node's address: {}", other.nodeId(), e.getMessage());
+      }
+    }
+    return isReached;
   }
 
   private boolean seemChanged(RaftConfiguration kept) {
     @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
     return own != null
-        && configured.containsKey(own.getId())
+        && (configured.containsKey(own.getId()) || kept.getCurrentPeers().size() == 1)
         && !isAt(self(kept), Peers.voter(own));
   }
 
@@ -165,13 +201,14 @@ final class Addresses {
 
   /// Returns the voter with its current address.
   Voter now(RaftConfiguration kept, Voter voter) {
-    return haveChanged(kept) && !staysAt(voter) ? configured(voter) : voter;
+    return seemChanged(kept) ? found.getOrDefault(voter, configured(voter)) : voter;
   }
 
   /// Like [#now], for brokers. A sole voter can move without any change of the configured voters.
   Voter described(RaftConfiguration kept, Voter voter) {
-    boolean isSole = kept.getCurrentPeers().size() == 1 && Peers.id(voter).equals(Peers.id(self));
-    return isSole && !staysAt(voter) ? self : now(kept, voter);
+    return configured.isEmpty() && kept.getCurrentPeers().size() == 1 && isSelf(voter)
+        ? self
+        : now(kept, voter);
   }
 
   /// Calls voters at the addresses that `now` returns. These are the configured addresses, which

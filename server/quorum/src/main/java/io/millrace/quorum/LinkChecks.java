@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,9 +57,25 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
     }
   }
 
-  /// False also if `from` runs an earlier version. Throws if it does not respond.
-  boolean reaches(Voter from, Voter to) throws IOException, InterruptedException {
-    return RpcMessage.kind(askToProbe(from, to)) == RpcMessage.ANSWER;
+  /// Whether `from` reaches the process `incarnation` at this address. Empty if `from` runs an
+  /// earlier version. Throws if it does not respond.
+  Optional<Boolean> reaches(Voter from, Voter to, long incarnation)
+      throws IOException, InterruptedException {
+    ByteBuffer response = askToProbe(from, to);
+    return RpcMessage.isUnknownKind(response)
+        ? Optional.empty()
+        : Optional.of(
+            RpcMessage.kind(response) == RpcMessage.ANSWER
+                && Candidates.Pong.decode(response).incarnation() == incarnation);
+  }
+
+  boolean responds(Voter voter) throws InterruptedException {
+    try {
+      var _ = call(voter, RpcMessage.ping());
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private ByteBuffer askToProbe(Voter from, Voter to) throws IOException, InterruptedException {
@@ -120,8 +137,10 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
   /// Responds to [RpcMessage#PROBE].
   ByteBuffer probe(Voter target) throws InterruptedException {
     try {
-      var _ = call(target, RpcMessage.ping());
-      return RpcMessage.answer(ByteBuffer.allocate(0));
+      ByteBuffer pong = call(target, RpcMessage.ping());
+      return RpcMessage.kind(pong) == RpcMessage.ANSWER
+          ? pong
+          : RpcMessage.answer(ByteBuffer.allocate(0));
     } catch (IOException e) {
       return RpcMessage.error(e);
     }

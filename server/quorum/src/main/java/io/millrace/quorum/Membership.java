@@ -52,6 +52,7 @@ final class Membership {
   private final Host host;
   private final QuorumTransport transport;
   private final RaftPeer self;
+  private final long incarnation;
   private final Path directory;
   private final Engine engine;
   private final ReentrantLock lock = new ReentrantLock();
@@ -91,7 +92,12 @@ final class Membership {
     void fail(IOException reason);
   }
 
-  Membership(Host host, QuorumTransport transport, QuorumSettings settings, Engine engine)
+  Membership(
+      Host host,
+      QuorumTransport transport,
+      QuorumSettings settings,
+      long incarnation,
+      Engine engine)
       throws IOException {
     this.host = host;
     this.transport = transport;
@@ -99,6 +105,7 @@ final class Membership {
     this.directory = settings.directory();
     this.isCatchingUp = host.disk().exists(directory.resolve(CATCHING_UP));
     this.engine = engine;
+    this.incarnation = incarnation;
     this.nextConfirmation = host.clock().deadlineIn(CONFIRMATION_INTERVAL);
   }
 
@@ -282,7 +289,7 @@ final class Membership {
   }
 
   /// The address in the settings may never have been used, or be out of date. So this node keeps
-  /// its stored one if only that can be reached.
+  /// its stored one while that leads to it.
   private Voter addressFor(Voter caller) throws IOException, InterruptedException {
     Voter own = Peers.voter(self);
     Voter earlier = stored;
@@ -290,6 +297,12 @@ final class Membership {
       return own;
     }
     LinkChecks links = new LinkChecks(host.clock(), transport);
-    return !links.reaches(caller, own) && links.reaches(caller, earlier) ? earlier : own;
+    if (links.reaches(caller, earlier, incarnation).orElse(false)) {
+      return earlier;
+    }
+    if (links.reaches(caller, own, incarnation).orElse(false)) {
+      stored = own; // Each further try of a dead address would cost a timeout.
+    }
+    return own;
   }
 }

@@ -55,7 +55,7 @@ public final class RatisMetadataLog implements MetadataLog {
   private final long incarnation;
   private final QuorumSettings settings;
   private final Addresses addresses;
-  private final QuorumTransport direct;
+  private final LinkChecks links;
   private final QuorumTransport transport;
   private final VoteShadow shadow;
   private final SnapshotFiles snapshots;
@@ -93,8 +93,9 @@ public final class RatisMetadataLog implements MetadataLog {
     this.host = host;
     this.incarnation = host.entropy().nextLong();
     this.settings = settings;
-    this.addresses = new Addresses(settings);
-    this.direct = transport;
+
+    this.links = new LinkChecks(host.clock(), transport);
+    this.addresses = new Addresses(settings, links, incarnation);
     this.transport = Addresses.redirect(transport, this::withCurrentAddress);
     this.shadow = shadow;
     this.snapshots = new SnapshotFiles(host);
@@ -109,7 +110,7 @@ public final class RatisMetadataLog implements MetadataLog {
         new Witnesses(
             host.clock(), settings.self().nodeId(), witnessFile, this.transport, witnessed);
     this.leaderProbe = new LeaderProbe(host, this.transport, this::division);
-    this.membership = new Membership(host, this.transport, settings, callbacks);
+    this.membership = new Membership(host, this.transport, settings, incarnation, callbacks);
     this.notes = new ProgressNotes(host.clock(), callbacks);
     this.electionTimeout =
         new ElectionTimeout(settings.electionTimeoutMax(), this::setElectionTimeout);
@@ -349,7 +350,7 @@ public final class RatisMetadataLog implements MetadataLog {
     public void review() throws IOException {
       RatisQuorum current = Objects.requireNonNull(quorum);
       var _ = current.describe();
-      addresses.check(division().getRaftConf(), host, direct);
+      addresses.check(division().getRaftConf(), host.tasks());
       current.keepAddresses();
       running().retryFailedElection();
       membership.confirm();
@@ -571,8 +572,7 @@ public final class RatisMetadataLog implements MetadataLog {
           isOpen
               ? witnesses.answer(RpcMessage.content(message))
               : RpcMessage.error(new ServerNotReadyException("the quorum is starting or closed"));
-      case RpcMessage.PROBE ->
-          new LinkChecks(host.clock(), transport).probe(Peers.decode(RpcMessage.content(message)));
+      case RpcMessage.PROBE -> links.probe(Peers.decode(RpcMessage.content(message)));
       case RpcMessage.OWN_ADDRESS -> LinkChecks.ownAddress(settings);
       case RpcMessage.OBSERVE -> observe(Peers.decode(RpcMessage.content(message)));
       default ->

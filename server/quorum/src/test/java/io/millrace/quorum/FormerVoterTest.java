@@ -357,6 +357,23 @@ final class FormerVoterTest {
     }
   }
 
+  @Test
+  void aSoleVoterStoresItsNewAddressWithoutAListOfVoters() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      var _ = startWithObserver(quorum);
+      quorum.stop(1);
+      quorum.network.move(1, ".example");
+      Voter moved = quorum.network.whereItIs(TestQuorum.voter(1));
+      quorum.start(1, List.of());
+
+      Quorum observer = quorum.node(2).log().quorum();
+      while (!observer.describe().voters().contains(moved)) {
+        quorum.host.clock().sleep(QuorumRpc.RETRY_PAUSE);
+      }
+      assertThat(observer.describe().voters()).containsExactly(moved);
+    }
+  }
+
   private static Voter secondAt(String host) {
     return new Voter(2, SECOND.directoryId(), SECOND.listener(), host, SECOND.port());
   }
