@@ -580,6 +580,16 @@ final class ExcusesTest {
   }
 
   @Test
+  void aRestoredTableCountsOnlyOffsetsThatItsTopicHasHad() {
+    SmallHistory history = newHistory();
+    restorePartly(history, 1, true);
+    TableAudit table = tableWithout(history, 1, 2);
+    table.checkComplete(history.without(1, 2), 1);
+    assertThatThrownBy(() -> table.checkComplete(history.without(1, 2), 3))
+        .hasMessageContaining("have no row");
+  }
+
+  @Test
   void retentionExcusesNoHole() {
     SmallHistory history = newHistory();
     history.set("retention.ms", "500");

@@ -77,7 +77,7 @@ public final class TableAudit {
   public void checkComplete(TopicAudit source, long missedOffsets) {
     checkCommitted(source);
     checkMissing(source, missedOffsets);
-    checkCount(source.contents.ends(), missedOffsets);
+    checkCount(withUnrestored(source.contents.ends()), missedOffsets);
     for (Entry entry : source.present) {
       Row row = rows.get(entry);
       Checks.require(
@@ -106,6 +106,17 @@ public final class TableAudit {
                     () -> entry + " is in its table, but beyond the end of its topic");
           }
         });
+  }
+
+  /// A restored table may have read further than the backup of its topic reaches.
+  private List<Long> withUnrestored(List<Long> ends) {
+    List<Long> result = new ArrayList<>(ends);
+    for (Entry entry : topic.entries) {
+      if (entry.gap == Excuse.NOT_UPLOADED && entry.partition < ends.size()) {
+        result.set(entry.partition, Math.max(result.get(entry.partition), entry.knownOffset() + 1));
+      }
+    }
+    return result;
   }
 
   /// A count that is too high would excuse any gap. A lost record may get its row after it was
