@@ -47,7 +47,7 @@ final class AddVoter extends AdminCommand {
     } catch (ClusterOperations.RefusedException e) {
       if (e.isTemporary()) {
         throw new IOException(
-            "node %d has not become a voter in time. Check that it runs as a controller at %s, and run this command again (%s)"
+            "node %d has not become a voter in time. Check that it runs as a controller at %s, and run this command again (%s). If you give up, take the node out with 'millrace cluster remove'"
                 .formatted(id, address, e.getMessage()),
             e);
       }

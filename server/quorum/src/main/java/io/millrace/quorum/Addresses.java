@@ -124,12 +124,16 @@ final class Addresses {
     // A sole voter can only try its addresses itself. It always reaches its loopback address, and
     // behind address translation never its public one.
     boolean isOpenedUp = isSole && isLoopback(stored) && !isLoopback(other);
-    if (!isOpenedUp && works(kept, stored)) {
+    // A call to an address that another voter has taken over would close its connections.
+    boolean isTakenOver = configured.values().stream().anyMatch(each -> isAt(each, stored));
+    if ((isSole && configured.size() == 1) || ((isOpenedUp || isTakenOver) && works(kept, other))) {
+      settle(stored, other);
+    } else if (works(kept, stored)) {
       found.putIfAbsent(stored, stored); // The other address may take a timeout.
       boolean renamesAll =
           !configured.isEmpty() && inDoubt(kept).count() == kept.getCurrentPeers().size();
       settle(stored, renamesAll && works(kept, other) ? other : stored);
-    } else if (isSole || works(kept, other)) {
+    } else if (works(kept, other)) {
       settle(stored, other);
     } else {
       checked.remove(stored);
@@ -201,14 +205,16 @@ final class Addresses {
 
   /// Returns the voter with its current address.
   Voter now(RaftConfiguration kept, Voter voter) {
-    return seemChanged(kept) ? found.getOrDefault(voter, configured(voter)) : voter;
+    // The last voter of a larger quorum has probably not moved.
+    boolean isLeftOver = kept.getCurrentPeers().size() == 1 && configured.size() != 1;
+    return seemChanged(kept)
+        ? found.getOrDefault(voter, isLeftOver ? voter : configured(voter))
+        : voter;
   }
 
-  /// Like [#now], for brokers. A sole voter can move without any change of the configured voters.
-  Voter described(RaftConfiguration kept, Voter voter) {
-    return configured.isEmpty() && kept.getCurrentPeers().size() == 1 && isSelf(voter)
-        ? self
-        : now(kept, voter);
+  /// Whether this node calls a voter at a new address that the quorum has not stored yet.
+  boolean isMoving(RaftConfiguration kept, Voter voter) {
+    return haveChanged(kept) && !found.getOrDefault(voter, voter).equals(voter);
   }
 
   /// Calls voters at the addresses that `now` returns. These are the configured addresses, which
@@ -275,7 +281,7 @@ final class Addresses {
       }
       if (haveChanged(kept)) {
         LOG.info(
-            "Voter {} has moved from {}:{} to {}:{}",
+            "Voter {} may have moved from {}:{} to {}:{}",
             voter.nodeId(),
             voter.host(),
             voter.port(),

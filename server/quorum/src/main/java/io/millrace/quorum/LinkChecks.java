@@ -62,7 +62,7 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
   Optional<Boolean> reaches(Voter from, Voter to, long incarnation)
       throws IOException, InterruptedException {
     ByteBuffer response = askToProbe(from, to);
-    return RpcMessage.isUnknownKind(response)
+    return RpcMessage.isUnknownKind(response) || !RpcMessage.content(response).hasRemaining()
         ? Optional.empty()
         : Optional.of(
             RpcMessage.kind(response) == RpcMessage.ANSWER
@@ -99,8 +99,7 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
     }
   }
 
-  /// Brokers call a sole voter at the address that it names itself, and so does a leader with a
-  /// former voter.
+  /// Others may come to call a node at the address that it names itself, as when all voters move.
   private List<Voter> checkOwnAddress(Voter node) throws IOException, InterruptedException {
     ByteBuffer response = call(node, RpcMessage.of(RpcMessage.OWN_ADDRESS, ByteBuffer.allocate(0)));
     if (RpcMessage.isUnknownKind(response) || !RpcMessage.answered(response).hasRemaining()) {

@@ -111,7 +111,7 @@ final class RatisQuorum implements Quorum {
         leaderId == null ? NOBODY : Peers.nodeId(leaderId),
         Math.toIntExact(division.getInfo().getCurrentTerm()),
         machine.nextOffset(),
-        voters.stream().map(voter -> addresses.described(kept, voter)).toList(),
+        voters.stream().map(voter -> addresses.now(kept, voter)).toList(),
         replicas,
         Nodes.of(kept).observers().stream().map(each -> replica(division, each)).toList());
   }
@@ -379,6 +379,17 @@ final class RatisQuorum implements Quorum {
       throw new CommandFailedException(
           ErrorCode.INVALID_REQUEST,
           "Node %d is the last voter. Add another one first".formatted(nodeId));
+    }
+    // A former voter knows only the stored addresses.
+    if (addresses.isMoving(changes.divisionAsLeader().getRaftConf(), leaving)
+        && isRecent(
+            Peers.id(leaving),
+            FollowerInfo::getLastRpcResponseTime,
+            settings.electionTimeoutMax())) {
+      throw new CommandFailedException(
+          ErrorCode.REQUEST_TIMED_OUT,
+          "The new addresses of the voters are not stored yet, so node %d would lose the others. Start or remove the voters that are down first"
+              .formatted(nodeId));
     }
     if (Peers.id(leaving).equals(engine.id())) {
       try {
