@@ -152,7 +152,7 @@ final class AddVoter extends AdminCommand {
     }
   }
 
-  /// A sole voter describes itself by its own name for the address.
+  /// A voter may go by its own name for the address.
   private static boolean isSame(Net.Endpoint one, Net.Endpoint other) {
     try {
       return one.port() == other.port()

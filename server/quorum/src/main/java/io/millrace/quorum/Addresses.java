@@ -11,8 +11,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,6 +46,7 @@ final class Addresses {
 
   private final LinkChecks links;
   private final long incarnation;
+
   private final Voter self;
 
   /// This node at the address of its listener, which may differ from the configured one.
@@ -60,12 +63,18 @@ final class Addresses {
 
   private final Set<Voter> beingChecked = ConcurrentHashMap.newKeySet();
 
+  /// Whether the stored address of this node leads to this process.
+  private volatile boolean isAtStoredAddress;
+
+  private volatile boolean isHostGiven;
+
   /// When to log next why no leader is in contact. Used by one task.
   private Deadline nextWarning = Deadline.NEVER;
 
   /// @param links without [#redirect]
   Addresses(QuorumSettings settings, LinkChecks links, long incarnation) {
     this.links = links;
+
     this.incarnation = incarnation;
     this.self = settings.self();
     this.listening = settings.listening();
@@ -76,6 +85,11 @@ final class Addresses {
   boolean haveChanged(RaftConfiguration kept) {
     @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
     return own != null && seemChanged(kept) && !staysAt(Peers.voter(own));
+  }
+
+  /// See [RatisMetadataLog#setHostGiven].
+  void setHostGiven(boolean value) {
+    isHostGiven = value;
   }
 
   private boolean staysAt(Voter stored) {
@@ -119,24 +133,68 @@ final class Addresses {
   }
 
   private void locate(RaftConfiguration kept, Voter stored) throws InterruptedException {
+    if (kept.getCurrentPeers().size() == 1) {
+      locateSole(stored);
+      return;
+    }
     Voter other = configured(stored);
-    boolean isSole = kept.getCurrentPeers().size() == 1;
-    // A sole voter can only try its addresses itself. It always reaches its loopback address, and
-    // behind address translation never its public one.
-    boolean isOpenedUp = isSole && isLoopback(stored) && !isLoopback(other);
-    // A call to an address that another voter has taken over would close its connections.
-    boolean isTakenOver = configured.values().stream().anyMatch(each -> isAt(each, stored));
-    if ((isSole && configured.size() == 1) || ((isOpenedUp || isTakenOver) && works(kept, other))) {
-      settle(stored, other);
-    } else if (works(kept, stored)) {
+    if (!mayCallStored(kept) && !isSelf(stored) && !isTakenOver(stored)) {
+      askForStoredSelf(kept, stored);
+    }
+    if (mayCallStored(kept) && works(kept, stored)) {
       found.putIfAbsent(stored, stored); // The other address may take a timeout.
-      boolean renamesAll =
-          !configured.isEmpty() && inDoubt(kept).count() == kept.getCurrentPeers().size();
-      settle(stored, renamesAll && works(kept, other) ? other : stored);
+      settle(stored, renamesAll(kept) && works(kept, other) ? other : stored);
     } else if (works(kept, other)) {
       settle(stored, other);
     } else {
       checked.remove(stored);
+    }
+  }
+
+  /// A sole voter can only try its addresses itself. It reaches names that no other node does, and
+  /// behind address translation not its public one. So an address that the operator wrote wins.
+  private void locateSole(Voter stored) throws InterruptedException {
+    isAtStoredAddress = links.leadsTo(stored, incarnation);
+    boolean isOpenedUp = isLoopback(stored) && !isLoopback(self);
+    boolean isShutIn = isLoopback(self) && !isLoopback(stored);
+    boolean isWanted = isOpenedUp || !configured.isEmpty() || (isHostGiven && !isShutIn);
+    if (!isLeftOver(stored) || ((isWanted || !isAtStoredAddress) && links.responds(self))) {
+      settle(stored, self);
+    } else {
+      settle(stored, stored);
+    }
+  }
+
+  /// Whether the configured voters of a sole voter are missing, or may be out of date.
+  private boolean isLeftOver(Voter stored) {
+    return configured.size() != 1 || isAt(stored, listening);
+  }
+
+  private boolean renamesAll(RaftConfiguration kept) {
+    return !configured.isEmpty()
+        && seemChanged(kept)
+        && inDoubt(kept).count() == kept.getCurrentPeers().size();
+  }
+
+  /// A node whose settings have new addresses for all voters may be a copy of a cluster that still
+  /// runs at the stored ones. It must not join that.
+  boolean mayCallStored(RaftConfiguration kept) {
+    return isAtStoredAddress || !renamesAll(kept);
+  }
+
+  /// A call to an address that another voter has taken over would close its connections.
+  private boolean isTakenOver(Voter stored) {
+    return configured.values().stream().anyMatch(each -> isAt(each, stored));
+  }
+
+  private void askForStoredSelf(RaftConfiguration kept, Voter other) throws InterruptedException {
+    Voter own = Peers.voter(Objects.requireNonNull(kept.getPeer(Peers.id(self))));
+    try {
+      if (links.reaches(other, own, incarnation).orElse(false)) {
+        isAtStoredAddress = true;
+      }
+    } catch (IOException e) {
+      LOG.debug("Voter {} is not at its stored address: {}", other.nodeId(), e.getMessage());
     }
   }
 
@@ -163,7 +221,7 @@ final class Addresses {
   private boolean works(RaftConfiguration kept, Voter address) throws InterruptedException {
     List<Voter> others =
         Peers.voters(kept.getCurrentPeers()).stream().filter(each -> !isSelf(each)).toList();
-    if (!isSelf(address) || others.isEmpty()) {
+    if (!isSelf(address)) {
       return links.responds(address);
     }
     boolean isReached = false;
@@ -206,7 +264,7 @@ final class Addresses {
   /// Returns the voter with its current address.
   Voter now(RaftConfiguration kept, Voter voter) {
     // The last voter of a larger quorum has probably not moved.
-    boolean isLeftOver = kept.getCurrentPeers().size() == 1 && configured.size() != 1;
+    boolean isLeftOver = kept.getCurrentPeers().size() == 1 && isLeftOver(voter);
     return seemChanged(kept)
         ? found.getOrDefault(voter, isLeftOver ? voter : configured(voter))
         : voter;
@@ -220,13 +278,17 @@ final class Addresses {
   /// Calls voters at the addresses that `now` returns. These are the configured addresses, which
   /// may be older than the quorum's entry for an individual voter, so the stored address is tried
   /// next.
-  static QuorumTransport redirect(QuorumTransport transport, UnaryOperator<Voter> now) {
+  static QuorumTransport redirect(
+      QuorumTransport transport, UnaryOperator<Voter> now, Predicate<Voter> mayCallStored) {
     return (to, message, deadline) -> {
       Voter moved = now.apply(to);
+      if (moved.equals(to) && !mayCallStored.test(to)) {
+        throw new ConnectException("node %d has not moved with the voters".formatted(to.nodeId()));
+      }
       try {
         return transport.call(moved, message.duplicate(), deadline);
       } catch (ConnectException | UnknownHostException e) {
-        if (moved.equals(to)) {
+        if (moved.equals(to) || !mayCallStored.test(to)) {
           throw e;
         }
         return transport.call(to, message, deadline);

@@ -69,6 +69,14 @@ record LinkChecks(Clock clock, QuorumTransport transport) {
                 && Candidates.Pong.decode(response).incarnation() == incarnation);
   }
 
+  boolean leadsTo(Voter address, long incarnation) throws InterruptedException {
+    try {
+      return incarnation(address) == incarnation;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   boolean responds(Voter voter) throws InterruptedException {
     try {
       var _ = call(voter, RpcMessage.ping());

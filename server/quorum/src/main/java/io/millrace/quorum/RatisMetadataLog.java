@@ -30,6 +30,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
@@ -96,7 +97,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     this.links = new LinkChecks(host.clock(), transport);
     this.addresses = new Addresses(settings, links, incarnation);
-    this.transport = Addresses.redirect(transport, this::withCurrentAddress);
+    this.transport = Addresses.redirect(transport, this::withCurrentAddress, this::mayCallStored);
     this.shadow = shadow;
     this.snapshots = new SnapshotFiles(host);
     this.founders = founders;
@@ -505,6 +506,27 @@ public final class RatisMetadataLog implements MetadataLog {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while the metadata log was read", e);
+    }
+  }
+
+  /// Sets whether the settings name the host of this node's listener, which otherwise is the
+  /// machine's.
+  public void setHostGiven(boolean value) {
+    addresses.setHostGiven(value);
+  }
+
+  private boolean mayCallStored(Quorum.Voter node) {
+    RunningEngine current = running;
+    if (current == null) {
+      return true;
+    }
+    try {
+      RaftConfiguration kept = current.division().getRaftConf();
+      return addresses.mayCallStored(kept)
+          || settings.voters().stream()
+              .anyMatch(each -> each.nodeId() == node.nodeId() && Addresses.isAt(each, node));
+    } catch (IOException closed) {
+      return false;
     }
   }
 

@@ -165,7 +165,12 @@ final class RatisQuorum implements Quorum {
       // The engine does not see a new address as a change, but it does see a new priority. The
       // value does not matter, since all voters have the same.
       int priority = 1 - Objects.requireNonNull(kept.getPeer(engine.id())).getPriority();
-      var _ = changes.begin(now, now.withVoters(moved), priority);
+      // The observers may be those of the cluster that this one was copied from. They go first,
+      // while no call reaches them.
+      boolean dropsObservers = !addresses.mayCallStored(kept) && !now.observers().isEmpty();
+      var _ =
+          changes.begin(
+              now, dropsObservers ? now.withObservers(List.of()) : now.withVoters(moved), priority);
     } finally {
       changing.unlock();
     }

@@ -18,6 +18,7 @@ final class MovedVotersTest {
 
   private final Set<Voter> reachable = new HashSet<>(Set.of(KNOWN, MOVED));
 
+  private boolean mayBeCopy;
   private final QuorumTransport voters =
       Addresses.redirect(
           (to, message, _) -> {
@@ -27,7 +28,8 @@ final class MovedVotersTest {
             }
             return ByteBuffer.wrap(to.host().getBytes(java.nio.charset.StandardCharsets.US_ASCII));
           },
-          _ -> MOVED);
+          _ -> MOVED,
+          _ -> !mayBeCopy);
 
   private String call() throws Exception {
     ByteBuffer answer = voters.call(KNOWN, ByteBuffer.wrap(new byte[] {7}), Deadline.NEVER);
@@ -41,5 +43,12 @@ final class MovedVotersTest {
     assertThat(call()).isEqualTo("known");
     reachable.clear();
     assertThatThrownBy(this::call).isInstanceOf(ConnectException.class).hasMessage("known");
+  }
+
+  @Test
+  void aCopyOfAClusterDoesNotCallTheOriginal() {
+    mayBeCopy = true;
+    reachable.remove(MOVED);
+    assertThatThrownBy(this::call).isInstanceOf(ConnectException.class).hasMessage("moved");
   }
 }

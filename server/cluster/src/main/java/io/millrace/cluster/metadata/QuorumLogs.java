@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,6 +126,7 @@ public final class QuorumLogs implements MetadataLogFactory {
     RatisMetadataLog log =
         RatisMetadataLog.open(host, settings, transport(network, directory.clusterId()));
     log.setLogDirectoryId(directory.directoryId());
+    log.setHostGiven(isHostGiven(config));
     return new Opened(
         log,
         new QuorumMessages() {
@@ -143,6 +145,14 @@ public final class QuorumLogs implements MetadataLogFactory {
             log.setReadiness(condition);
           }
         });
+  }
+
+  private static boolean isHostGiven(BrokerConfig config) {
+    Net.Endpoint listener = config.network().controller().orElseThrow().advertised();
+    return Stream.of(BrokerKeys.LISTENERS, BrokerKeys.ADVERTISED_LISTENERS)
+        .flatMap(key -> config.settings().find(key).stream())
+        .flatMap(List::stream)
+        .anyMatch(each -> each.endsWith("://" + listener));
   }
 
   private static boolean isAutoJoining(BrokerConfig config) {
