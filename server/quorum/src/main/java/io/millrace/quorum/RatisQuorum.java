@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
@@ -342,14 +343,19 @@ final class RatisQuorum implements Quorum {
     try {
       checkIsNew(node);
       // An observer with the same address is dead, and calls to it would disturb the new node's.
-      changes.make(
+      UnaryOperator<Nodes> removal =
           now ->
               now.withObservers(
                   without(now.observers(), node.nodeId()).stream()
                       .filter(each -> !Addresses.isAt(each, node))
-                      .toList()),
-          deadline);
-      changes.make(change, deadline);
+                      .toList());
+      Predicate<Nodes> isOut = now -> removal.apply(now).equals(now);
+      // The node's own request to observe may take effect between the two steps. If the engine
+      // promoted it from there, it could stay in its start, and neither vote nor lead.
+      do {
+        changes.make(removal, deadline);
+        changes.make(now -> isOut.test(now) ? change.apply(now) : now, deadline);
+      } while (!isOut.test(changes.nodesAsLeader()));
     } finally {
       changing.unlock();
     }
