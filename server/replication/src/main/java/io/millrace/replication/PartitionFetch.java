@@ -380,7 +380,7 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     }
     told = result.offsets();
     if (window != null && result.records() instanceof LogSlice slice && slice.sizeInBytes() > 0) {
-      window.onSent(slice.endOffset(), slice.sizeInBytes());
+      window.onSent(position.fetchOffset(), slice.sizeInBytes());
       position = position.advancedTo(slice.endOffset());
       hasAdvanced = true;
     }

@@ -5,32 +5,33 @@ package io.millrace.replication;
 final class StreamWindow {
   private long maxBytes = 1;
 
-  /// The unreported bytes, in two groups by the offset at which they end. So the count is at most
-  /// twice too high, and needs no entry for each response.
-  private long olderEnd;
+  /// The unreported bytes, in two groups by the offset at which their last response begins. So the
+  /// count is at most twice too high, and needs no entry for each response. The end of a response
+  /// would not do: before a gap it is only an upper bound, which the follower never reports.
+  private long olderStart;
 
   private long olderBytes;
-  private long newerEnd;
+  private long newerStart;
   private long newerBytes;
 
   boolean isOpen() {
     return olderBytes + newerBytes < maxBytes;
   }
 
-  void onSent(long endOffset, int bytes) {
+  void onSent(long startOffset, int bytes) {
     if (olderBytes == 0) {
-      olderEnd = endOffset;
+      olderStart = startOffset;
       olderBytes = bytes;
     } else {
-      newerEnd = endOffset;
+      newerStart = startOffset;
       newerBytes += bytes;
     }
   }
 
   void onReport(long storedOffset, long windowBytes) {
     maxBytes = windowBytes;
-    while (olderBytes > 0 && storedOffset >= olderEnd) {
-      olderEnd = newerEnd;
+    while (olderBytes > 0 && storedOffset > olderStart) {
+      olderStart = newerStart;
       olderBytes = newerBytes;
       newerBytes = 0;
     }

@@ -7,6 +7,7 @@ import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.file.Durability;
 import io.millrace.storage.flush.Wakeups;
+import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.segment.EpochEndOffset;
 import java.io.IOException;
 import java.time.Duration;
@@ -95,6 +96,29 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
           assertThat(next(stream, new FetchPosition(0, 1, EPOCH, -1, 0))).containsExactly(0L);
           assertThat(next(stream, new FetchPosition(1, 1 << 20, EPOCH, EPOCH, 0, 4 << 20)))
               .containsExactly(1L, 2L, 3L);
+        });
+  }
+
+  @Test
+  void aStreamWhoseWindowClosesBeforeAGapGoesOn() {
+    logs.run(
+        () -> {
+          for (long offset : List.of(0L, 10L)) {
+            logs.log(0, Durability.REPLICATED)
+                .append(
+                    logs.batch(1, 8_000).putLong(0, offset).putInt(12, EPOCH),
+                    EPOCH,
+                    AppendOrigin.REPLICATION);
+          }
+          Partitions partitions = new Partitions();
+          partitions.add(lead(Durability.REPLICATED, 1, 0));
+          FetchSession stream =
+              new FetchSessions(logs.host, 1, partitions, _ -> ErrorCode.NONE)
+                  .create(true, FetchReader.replica(1, 101).withStream(true));
+
+          assertThat(next(stream, new FetchPosition(0, 10_000, EPOCH, -1, 0))).containsExactly(0L);
+          assertThat(next(stream, new FetchPosition(1, 10_000, EPOCH, EPOCH, 0, 5_000)))
+              .containsExactly(10L);
         });
   }
 
