@@ -128,7 +128,8 @@ public interface Disk {
     void force() throws IOException;
 
     /// Runs `use` with the underlying file of the host, which stays open during the call. Wrappers
-    /// delegate this, so that sockets can send the file without copying it.
+    /// delegate this, so that sockets can send the file without copying it. `use` may run in a
+    /// [Lane].
     default void lend(Borrower use) throws IOException {
       use.accept(this);
     }

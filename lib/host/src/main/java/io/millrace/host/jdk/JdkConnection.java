@@ -91,12 +91,25 @@ final class JdkConnection implements Net.Connection, Poller.Source {
   public void send(Disk.File file, long position, long count) throws IOException {
     long end = position + count;
     long[] next = {position};
+    boolean[] isForeign = {false};
+    // The file may run its borrower on a thread of its disk, which must not wait for the peer.
+    if (!prepared && Thread.currentThread().isVirtual()) {
+      channel.write(ByteBuffer.allocate(0));
+      prepared = true;
+    }
     while (next[0] < end) {
-      file.lend(open -> next[0] += sendOpen(open, next[0], end - next[0]));
+      file.lend(
+          open -> {
+            if (open instanceof JdkFile own) {
+              next[0] += sendOpen(own, next[0], end - next[0]);
+            } else {
+              isForeign[0] = true;
+            }
+          });
       if (next[0] < end) {
         // On a socket of a virtual thread, only a plain write waits for room in the send buffer.
         // The file needs no descriptor meanwhile.
-        long piece = Math.min(COPY_SIZE, end - next[0]);
+        long piece = isForeign[0] ? end - next[0] : Math.min(COPY_SIZE, end - next[0]);
         copy(file, next[0], piece);
         next[0] += piece;
       }
@@ -104,18 +117,10 @@ final class JdkConnection implements Net.Connection, Poller.Source {
   }
 
   /// Returns the number of bytes that the socket has taken.
-  private long sendOpen(Disk.File file, long position, long count) throws IOException {
-    if (!(file instanceof JdkFile jdkFile)) {
-      copy(file, position, count);
-      return count;
-    }
-    if (!prepared) {
-      channel.write(ByteBuffer.allocate(0));
-      prepared = true;
-    }
+  private long sendOpen(JdkFile file, long position, long count) throws IOException {
     JdkTask task = JdkTask.raiseSending(channel);
     try {
-      return transfer(jdkFile, position, count);
+      return transfer(file, position, count);
     } finally {
       JdkTask.lower(task);
     }

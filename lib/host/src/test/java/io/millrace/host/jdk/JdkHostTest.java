@@ -8,11 +8,13 @@ import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
 import io.millrace.host.Disk.OpenMode;
 import io.millrace.host.Host;
+import io.millrace.host.Lane;
 import io.millrace.host.Net;
 import io.millrace.host.StoreAddress;
 import io.millrace.host.Tasks;
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -238,6 +240,35 @@ class JdkHostTest {
       sender.cancel();
       sender.join();
       assertThat(file.size()).isEqualTo(size);
+    }
+  }
+
+  @Test
+  void aStalledPeerDoesNotHoldTheLaneOfItsFile() throws Exception {
+    int size = 100_000_000; // more than the buffers of two sockets ever hold
+    Lane lane = new JdkLane(job -> new Thread(job).start(), 1, true, System::nanoTime);
+    try (Disk.File file = disk.open(dir.resolve("large"), OpenMode.CREATE_NEW);
+        Net.Listener listener = net.listen(new Net.Endpoint("127.0.0.1", 0));
+        Net.Connection client = net.connect(listener.endpoint(), Deadline.NEVER);
+        Net.Connection server = listener.accept()) {
+      file.write(pattern(1), size - 1);
+      var inLane =
+          (Disk.File)
+              Proxy.newProxyInstance(
+                  Disk.class.getClassLoader(),
+                  new Class<?>[] {Disk.File.class},
+                  (_, method, arguments) -> lane.run(() -> method.invoke(file, arguments)));
+      Tasks.Task sender = tasks.start("sender", () -> server.send(inLane, 0, size));
+      int received = client.read(ByteBuffer.allocate(1));
+
+      tasks.start("another reader", () -> assertThat(inLane.size()).isEqualTo(size)).join();
+
+      ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 20);
+      while (received < size) {
+        received += client.read(buffer.clear());
+      }
+      sender.join();
+      assertThat(received).isEqualTo(size);
     }
   }
 

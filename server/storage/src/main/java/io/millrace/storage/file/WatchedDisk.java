@@ -28,6 +28,7 @@ public final class WatchedDisk extends ForwardingDisk {
   private static final int SMALL_READ_BYTES = 32 << 10;
 
   private final Lane largeReadLane;
+  private final Lane sendLane;
   private final Lane callLane;
   private final Lane forceLane;
   private final PendingCalls forces = new PendingCalls();
@@ -37,6 +38,7 @@ public final class WatchedDisk extends ForwardingDisk {
   public WatchedDisk(Disk disk, Tasks tasks) {
     super(disk);
     this.largeReadLane = tasks.newLane(LANE_WIDTH);
+    this.sendLane = tasks.newLane(LANE_WIDTH);
     this.callLane = tasks.newLane(LANE_WIDTH);
     this.forceLane = tasks.newLane(LANE_WIDTH);
   }
@@ -214,10 +216,15 @@ public final class WatchedDisk extends ForwardingDisk {
       return query(file::size);
     }
 
-    /// Not counted, because the borrower may wait for a slow client.
+    /// Not counted, because a dedicated task may wait for a slow client here. It takes a lane,
+    /// because the kernel reads the pages again that it has evicted since they were verified.
     @Override
     public void lend(Borrower use) throws IOException {
-      file.lend(use);
+      sendLane.run(
+          () -> {
+            file.lend(use);
+            return true;
+          });
     }
 
     @Override
