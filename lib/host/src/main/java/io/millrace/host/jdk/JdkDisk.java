@@ -214,7 +214,11 @@ final class JdkDisk implements Disk {
 
   @Override
   public void delete(Path path) throws IOException {
-    Files.deleteIfExists(path);
+    try {
+      Files.deleteIfExists(path);
+    } catch (IOException e) {
+      throw SystemErrors.translate(e, path); // A copy-on-write file system needs space to delete.
+    }
   }
 
   @Override

@@ -94,9 +94,10 @@ public final class Deletions {
         bytes -> {
           long freed = 0;
           while (freed < bytes && !renamed.isEmpty()) {
-            Segment segment = renamed.remove();
+            Segment segment = renamed.element();
             freed += segment.sizeInBytes();
             segment.deleteFiles();
+            renamed.remove();
           }
           return freed;
         });
@@ -212,6 +213,9 @@ public final class Deletions {
         if (freed >= allowed) {
           unfinished.add(next);
         }
+      } catch (DiskFullException e) {
+        LOG.warn("could not remove deleted files, and will try again: {}", e.getMessage());
+        unfinished.add(next);
       } catch (IOException e) {
         // Leaked disk space is no reason to stop. The next start retries.
         LOG.warn("could not remove deleted files: {}", e.toString());

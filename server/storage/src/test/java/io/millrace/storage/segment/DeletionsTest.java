@@ -3,6 +3,7 @@ package io.millrace.storage.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.host.Disk;
+import io.millrace.host.DiskFullException;
 import io.millrace.host.ForwardingDisk;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.Simulation;
@@ -19,11 +20,20 @@ final class DeletionsTest {
 
   @AutoClose private final Simulation simulation = new Simulation(1);
   private final SimulatedHost host = simulation.host("node");
+  private boolean isFull;
   private final Disk disk =
       new ForwardingDisk(host.disk()) {
         @Override
         public long size(Path path) {
           return Deletions.ROUND_BYTES;
+        }
+
+        @Override
+        public void delete(Path path) throws IOException {
+          if (isFull) {
+            throw new DiskFullException("no space to delete " + path);
+          }
+          super.delete(path);
         }
       };
   private final Deletions deletions = new Deletions(host.with(disk), () -> {});
@@ -64,6 +74,21 @@ final class DeletionsTest {
           deletions.runDue(() -> {});
           host.clock().sleep(Duration.ofSeconds(1));
           deletions.runEarly();
+          assertThat(disk.exists(DIRECTORY)).isFalse();
+        });
+  }
+
+  @Test
+  void aRemovalThatNeedsSpaceIsTriedAgain() {
+    simulation.run(
+        host,
+        "delete",
+        () -> {
+          deleteFiles(1);
+          isFull = true;
+          deletions.runDue(() -> {});
+          isFull = false;
+          deletions.runAll();
           assertThat(disk.exists(DIRECTORY)).isFalse();
         });
   }
