@@ -26,6 +26,7 @@ final class FutureLogs {
   private final LogHome home;
   private final Path directory;
   private final LogLoader loader;
+  private final CancelledMoves cancelled;
   private final Map<TopicPartition, PartitionLog> open = new ConcurrentSkipListMap<>();
   private final Map<TopicPartition, Path> left = new ConcurrentHashMap<>();
 
@@ -33,6 +34,11 @@ final class FutureLogs {
     this.home = home;
     this.directory = directory;
     this.loader = loader;
+    this.cancelled = new CancelledMoves(home, directory);
+  }
+
+  CancelledMoves cancelled() {
+    return cancelled;
   }
 
   /// Notes a directory that was found at startup.

@@ -389,6 +389,7 @@ public final class LogDirectories implements Closeable {
           return new Home.Elsewhere(other.directoryId()); // B
         }
       }
+      online.forEach(each -> each.futures().cancelled().forget(topicId, partition));
       return new Home.Here(home); // A
     }
     for (LogDirectory directory : online) {
@@ -407,13 +408,15 @@ public final class LogDirectories implements Closeable {
       }
     }
     if (home != null) {
-      if (home.futures().isLeft(partition)) {
+      if (home.futures().isLeft(partition)
+          || home.futures().cancelled().isLeft(topicId, partition)) {
         return new Home.Elsewhere(ABSENT); // E
       }
       chosen.remove(partition);
       return new Home.Here(home); // A
     }
     for (LogDirectory directory : online) {
+      directory.futures().cancelled().forget(topicId, partition);
       directory.futures().discard(partition);
     }
     return new Home.Elsewhere(

@@ -271,6 +271,8 @@ public final class LogDirectory implements Closeable {
         repairs.deleteLeftOver(path.resolve(name));
       } else if (name.endsWith(LogNames.FUTURE_DIRECTORY)) {
         futures.noteLeft(name);
+      } else if (name.endsWith(CancelledMoves.SUFFIX)) {
+        futures.cancelled().noteLeft(name);
       } else if (name.endsWith(LogNames.STRAY_DIRECTORY)) {
         loader.strays().note(name);
       } else if (name.endsWith(LogNames.TRASH_DIRECTORY)) {

@@ -46,6 +46,9 @@ public final class LogMove {
 
   private volatile boolean hasCaughtUp;
 
+  /// The controller is told of the new directory after the first flush.
+  private volatile boolean mayBeAnnounced;
+
   private LogMove(PartitionLog source, LogDirectory from, LogDirectory target, PartitionLog copy) {
     this.source = source;
     this.from = from;
@@ -186,6 +189,7 @@ public final class LogMove {
 
   /// Forces what has been copied, so that [#complete] has little to wait for.
   public void flush() throws IOException {
+    mayBeAnnounced = true;
     copy.flush();
   }
 
@@ -219,6 +223,9 @@ public final class LogMove {
   /// Cancels the move. The log stays where it is.
   public void cancel() throws IOException {
     source.reshaping().holds().remove(holdName());
+    if (mayBeAnnounced) {
+      target.futures().cancelled().add(source.topicId(), source.partition());
+    }
     target.futures().discard(source.partition());
   }
 }

@@ -285,11 +285,17 @@ final class LogMoveTest {
   }
 
   /// The node starts with only the target directory of the move.
-  @Test
-  void aLogWhoseSourceCannotBeOpenedIsNotTakenForNew() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLogWhoseSourceCannotBeOpenedIsNotTakenForNew(boolean isCancelledLate) throws IOException {
     PartitionLog log = Fixture.openLog(second, SMALL_SEGMENTS);
     append(log, batch(5, 100, 1_000));
-    LogMove.begin(log, second, first).copy(1_000);
+    LogMove move = LogMove.begin(log, second, first);
+    move.copy(1_000);
+    if (isCancelledLate) {
+      move.flush();
+      move.cancel();
+    }
     Uuid target = first.directoryId();
     close();
     // A file in its place stands for a disk that does not respond.
@@ -297,7 +303,7 @@ final class LogMoveTest {
     Files.createFile(root.resolve("second"));
     open();
     assertThat(directories.opened()).hasSize(1);
-    assertThat(directories.homeOf(PARTITION, Uuid.ZERO, target))
+    assertThat(directories.homeOf(PARTITION, log.topicId(), target))
         .isEqualTo(new Home.Elsewhere(LogDirectories.ABSENT));
   }
 
