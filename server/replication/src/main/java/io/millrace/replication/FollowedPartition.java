@@ -657,7 +657,11 @@ public final class FollowedPartition implements HostedPartition {
           endOffset,
           leader);
     }
-    if (target < replica.highWatermark() && log.mayBeCompacted() && !isMirrored()) {
+    // The high watermark is too low after a refused reset, or without a checkpoint.
+    boolean mayCutCommitted =
+        target < replica.highWatermark()
+            || (isBeforeElection && target < log.view().segments().active().baseOffset());
+    if (mayCutCommitted && log.mayBeCompacted() && !isMirrored()) {
       // The truncated records may have replaced earlier ones here, which the leader still has.
       replica.resetTo(0);
     } else {

@@ -223,6 +223,24 @@ final class FollowedPartitionTest {
   }
 
   @Test
+  void aCompactedLogIsCopiedAgainAfterAnUncleanElectionEvenWithoutAHighWatermark() {
+    logs.run(
+        () -> {
+          Replica replica = replica(Durability.REPLICATED);
+          FollowedPartition followed = follow(replica, 2, PartitionRegistration.NEVER);
+          take(followed, answer(0).records(records(0, 1, 2)).build());
+          take(followed, answer(0).records(records(2, 1, 2)).build());
+          var reshaping = followed.log().reshaping();
+          reshaping.roll(0);
+          reshaping.noteCompacted(4, reshaping.revision());
+
+          take(follow(replica, 5, 3), diverging(1, 2));
+
+          assertThat(followed.log().logEndOffset()).isZero();
+        });
+  }
+
+  @Test
   void itBeginsAnewWhereTheLeaderDoes() {
     logs.run(
         () -> {

@@ -90,11 +90,14 @@ final class LogTruncation {
       if (truncation.hasBegun) {
         throw home.failure().happen(e);
       }
+      // Housekeeping removes the mark, which would keep the next start from noticing a loss.
+      home.checkpoints().noteMark(path);
       throw home.reserve().refuse(e);
     } catch (DamagedBatchException e) {
       if (truncation.hasBegun) {
         throw home.failure().happen(e);
       }
+      home.checkpoints().noteMark(path);
       throw e;
     } catch (IOException e) {
       throw home.failure().happen(e);

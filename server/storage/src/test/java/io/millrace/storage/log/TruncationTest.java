@@ -10,6 +10,7 @@ import io.millrace.storage.ConfigBuilder;
 import io.millrace.storage.Fixture;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
 import io.millrace.storage.segment.DamagedBatchException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,6 +95,8 @@ final class TruncationTest {
 
           assertThat(log.isOffline()).isFalse();
           assertThat(log.logEndOffset()).isEqualTo(BATCHES);
+          LogMarks.settleLate(log);
+          assertThat(host.disk().exists(log.path().resolve(LogNames.BEING_TRUNCATED))).isFalse();
         });
   }
 
