@@ -2,8 +2,10 @@ package io.millrace.quorum;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.host.Disk;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.log.Quorum.Voter;
+import io.millrace.quorum.file.ProvenAddress;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
@@ -45,6 +47,7 @@ final class Addresses {
   private static final Duration CHECK_PAUSE = Duration.ofMillis(500);
 
   private final LinkChecks links;
+  private final ProvenAddress proven;
   private final long incarnation;
 
   private final Voter self;
@@ -72,7 +75,10 @@ final class Addresses {
   private Deadline nextWarning = Deadline.NEVER;
 
   /// @param links without [#redirect]
-  Addresses(QuorumSettings settings, LinkChecks links, long incarnation) {
+  Addresses(QuorumSettings settings, Disk disk, LinkChecks links, long incarnation)
+      throws IOException {
+    this.proven =
+        new ProvenAddress(disk, settings.directory(), settings.listening(), settings.voters());
     this.links = links;
 
     this.incarnation = incarnation;
@@ -129,6 +135,14 @@ final class Addresses {
               beingChecked.remove(stored);
             });
       }
+    }
+  }
+
+  /// Called regularly while this node is in contact with a leader, or leads.
+  void noteContact(RaftConfiguration kept) {
+    @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
+    if (own != null && kept.getCurrentPeers().size() > 1 && !haveChanged(kept)) {
+      proven.note(Peers.voter(own));
     }
   }
 
@@ -199,7 +213,15 @@ final class Addresses {
   }
 
   private void settle(Voter stored, Voter address) {
-    found.put(stored, address);
+    if (!address.equals(found.put(stored, address)) && !address.equals(stored)) {
+      LOG.info(
+          "Voter {} has moved from {}:{} to {}:{}",
+          stored.nodeId(),
+          stored.host(),
+          stored.port(),
+          address.host(),
+          address.port());
+    }
     if (checked.add(stored) && address.equals(stored)) {
       Voter other = configured(stored);
       LOG.warn(
@@ -241,7 +263,9 @@ final class Addresses {
   private boolean seemChanged(RaftConfiguration kept) {
     @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
     return own != null
-        && (configured.containsKey(own.getId()) || kept.getCurrentPeers().size() == 1)
+        && (kept.getCurrentPeers().size() == 1
+            ? !proven.holdsFor(Peers.voter(own))
+            : configured.containsKey(own.getId()))
         && !isAt(self(kept), Peers.voter(own));
   }
 
@@ -337,7 +361,8 @@ final class Addresses {
   void compare(RaftConfiguration kept) {
     List<Voter> voters = Peers.voters(kept.getCurrentPeers());
     for (Voter voter : voters) {
-      Voter other = configured.getOrDefault(Peers.id(voter), voter);
+      Voter other =
+          voters.size() == 1 ? configured(voter) : configured.getOrDefault(Peers.id(voter), voter);
       if (isAt(voter, other)) {
         continue;
       }
@@ -351,8 +376,7 @@ final class Addresses {
             other.port());
       } else {
         LOG.warn(
-            "Voter {} is at {}:{} for the quorum, not at {}:{}. To move it, remove it from the"
-                + " voters and add it again",
+            "Voter {} is at {}:{} for the quorum, not at {}:{}. To move it, see docs/cluster.md",
             voter.nodeId(),
             voter.host(),
             voter.port(),

@@ -3,6 +3,7 @@ package io.millrace.quorum;
 import io.millrace.host.Disk;
 import io.millrace.host.LostWrites;
 import io.millrace.metadata.log.MetadataLogException;
+import io.millrace.quorum.file.CheckedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

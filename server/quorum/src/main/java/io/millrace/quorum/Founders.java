@@ -6,6 +6,7 @@ import io.millrace.host.Host;
 import io.millrace.metadata.log.MetadataLogException;
 import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.protocol.Uuid;
+import io.millrace.quorum.file.CheckedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -96,7 +96,7 @@ public final class RatisMetadataLog implements MetadataLog {
     this.settings = settings;
 
     this.links = new LinkChecks(host.clock(), transport);
-    this.addresses = new Addresses(settings, links, incarnation);
+    this.addresses = new Addresses(settings, host.disk(), links, incarnation);
     this.transport = Addresses.redirect(transport, this::withCurrentAddress, this::mayCallStored);
     this.shadow = shadow;
     this.snapshots = new SnapshotFiles(host);
@@ -358,6 +358,9 @@ public final class RatisMetadataLog implements MetadataLog {
       DivisionInfo info = division().getInfo();
       if (info.isLeaderReady()) {
         onCaughtUp();
+      }
+      if (info.getLeaderId() != null) {
+        addresses.noteContact(division().getRaftConf());
       }
       addresses.explainSilence(division().getRaftConf(), info.getLeaderId() != null, host.clock());
     }

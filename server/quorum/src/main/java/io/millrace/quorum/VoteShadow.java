@@ -6,6 +6,7 @@ import io.millrace.host.DiskFullException;
 import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.log.MetadataLogException;
+import io.millrace.quorum.file.CheckedFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;

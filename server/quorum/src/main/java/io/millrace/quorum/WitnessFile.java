@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
 import io.millrace.host.Disk;
+import io.millrace.quorum.file.CheckedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

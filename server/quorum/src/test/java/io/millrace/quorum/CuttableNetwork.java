@@ -28,6 +28,9 @@ final class CuttableNetwork {
   /// Further processes, which respond to pings only.
   final Set<Voter> twins = ConcurrentHashMap.newKeySet();
 
+  /// The kinds of the messages that [#twins] have received.
+  final Set<Byte> sentToTwins = ConcurrentHashMap.newKeySet();
+
   /// Second names of the nodes.
   final Set<Voter> aliases = ConcurrentHashMap.newKeySet();
 
@@ -209,6 +212,7 @@ final class CuttableNetwork {
         clock.sleep(Duration.ofNanos(transferNanos));
       }
       if (twins.contains(to)) {
+        sentToTwins.add(RpcMessage.kind(message));
         return new Candidates.Pong(Quorum.Candidate.UNKNOWN, 1, Candidates.History.UNKNOWN)
             .encode();
       }

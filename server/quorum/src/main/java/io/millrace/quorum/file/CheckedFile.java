@@ -1,4 +1,4 @@
-package io.millrace.quorum;
+package io.millrace.quorum.file;
 
 import io.millrace.host.Disk;
 import io.millrace.host.LaterFormatException;
@@ -9,13 +9,14 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Small files with a checksum at the end. A file is replaced atomically.
-final class CheckedFile {
+public final class CheckedFile {
   private static final int CHECKSUM_SIZE = 4;
 
   private CheckedFile() {}
 
   /// Replaces the file's content durably.
-  static void write(Disk disk, Path directory, String name, ByteBuffer content) throws IOException {
+  public static void write(Disk disk, Path directory, String name, ByteBuffer content)
+      throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(content.remaining() + CHECKSUM_SIZE);
     bytes.put(content.duplicate()).putInt(checksum(content)).flip();
     Path unfinished = directory.resolve(name + ".part");
@@ -30,7 +31,7 @@ final class CheckedFile {
 
   /// The content, which begins with a magic number and a version; null if the file is damaged.
   /// Throws [LaterFormatException] for a version above `version`.
-  static @Nullable ByteBuffer read(Disk disk, Path path, int magic, int version)
+  public static @Nullable ByteBuffer read(Disk disk, Path path, int magic, int version)
       throws IOException {
     ByteBuffer content = read(disk, path);
     if (content != null && content.remaining() >= 2 * Integer.BYTES && content.getInt(0) == magic) {
@@ -40,7 +41,7 @@ final class CheckedFile {
   }
 
   /// The content; null if the file is damaged.
-  static @Nullable ByteBuffer read(Disk disk, Path path) throws IOException {
+  public static @Nullable ByteBuffer read(Disk disk, Path path) throws IOException {
     ByteBuffer bytes = readAll(disk, path);
     int end = bytes.limit() - CHECKSUM_SIZE;
     return end >= 0 && bytes.getInt(end) == checksum(bytes.slice(0, end))
@@ -48,7 +49,7 @@ final class CheckedFile {
         : null;
   }
 
-  static ByteBuffer readAll(Disk disk, Path path) throws IOException {
+  public static ByteBuffer readAll(Disk disk, Path path) throws IOException {
     try (Disk.File file = disk.openReadOnly(path)) {
       ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
       file.read(bytes, 0);
