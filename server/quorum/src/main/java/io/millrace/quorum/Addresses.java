@@ -5,6 +5,7 @@ import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.log.Quorum.Voter;
+import io.millrace.quorum.Reconfigurations.Nodes;
 import io.millrace.quorum.file.ProvenAddress;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -48,6 +48,7 @@ final class Addresses {
 
   private final LinkChecks links;
   private final ProvenAddress proven;
+  private final CopyGuard guard;
   private final long incarnation;
 
   private final Voter self;
@@ -66,9 +67,6 @@ final class Addresses {
 
   private final Set<Voter> beingChecked = ConcurrentHashMap.newKeySet();
 
-  /// Whether the stored address of this node leads to this process.
-  private volatile boolean isAtStoredAddress;
-
   private volatile boolean isHostGiven;
 
   /// When to log next why no leader is in contact. Used by one task.
@@ -80,11 +78,32 @@ final class Addresses {
     this.proven =
         new ProvenAddress(disk, settings.directory(), settings.listening(), settings.voters());
     this.links = links;
+    this.guard = new CopyGuard(settings, links, incarnation);
 
     this.incarnation = incarnation;
     this.self = settings.self();
     this.listening = settings.listening();
     settings.voters().forEach(voter -> configured.put(Peers.id(voter), voter));
+  }
+
+  CopyGuard guard() {
+    return guard;
+  }
+
+  /// Called before the first call to another node.
+  void begin(RaftConfiguration kept) {
+    @Nullable RaftPeer own = kept.getPeer(Peers.id(self));
+    // Earlier versions kept no proof, and their former voters called the stored address.
+    if (own != null && configured.isEmpty() && !Nodes.of(kept).observers().isEmpty()) {
+      proven.noteIfFirst(Peers.voter(own));
+    }
+    boolean isElsewhere =
+        own != null && Stream.of(self, listening).noneMatch(each -> isAt(each, Peers.voter(own)));
+    if (seemChanged(kept)
+        || (isElsewhere && (configured.isEmpty() || kept.getCurrentPeers().size() > 1))) {
+      guard.activate(Nodes.of(kept));
+    }
+    compare(kept);
   }
 
   /// Whether the voters' addresses differ from those stored in `kept`.
@@ -125,6 +144,7 @@ final class Addresses {
 
   /// Finds out in the background where the voters respond. Called regularly.
   void check(RaftConfiguration kept, Tasks tasks) {
+
     for (Voter stored : inDoubt(kept).toList()) {
       if (beingChecked.add(stored)) {
         tasks.start(
@@ -152,10 +172,7 @@ final class Addresses {
       return;
     }
     Voter other = configured(stored);
-    if (!mayCallStored(kept) && !isSelf(stored) && !isTakenOver(stored)) {
-      askForStoredSelf(kept, stored);
-    }
-    if (mayCallStored(kept) && works(kept, stored)) {
+    if (!guard.isActive() && works(kept, stored)) {
       found.putIfAbsent(stored, stored); // The other address may take a timeout.
       settle(stored, renamesAll(kept) && works(kept, other) ? other : stored);
     } else if (works(kept, other)) {
@@ -168,7 +185,7 @@ final class Addresses {
   /// A sole voter can only try its addresses itself. It reaches names that no other node does, and
   /// behind address translation not its public one. So an address that the operator wrote wins.
   private void locateSole(Voter stored) throws InterruptedException {
-    isAtStoredAddress = links.leadsTo(stored, incarnation);
+    boolean isAtStoredAddress = links.leadsTo(stored, incarnation);
     boolean isOpenedUp = isLoopback(stored) && !isLoopback(self);
     boolean isShutIn = isLoopback(self) && !isLoopback(stored);
     boolean isWanted = isOpenedUp || !configured.isEmpty() || (isHostGiven && !isShutIn);
@@ -188,28 +205,6 @@ final class Addresses {
     return !configured.isEmpty()
         && seemChanged(kept)
         && inDoubt(kept).count() == kept.getCurrentPeers().size();
-  }
-
-  /// A node whose settings have new addresses for all voters may be a copy of a cluster that still
-  /// runs at the stored ones. It must not join that.
-  boolean mayCallStored(RaftConfiguration kept) {
-    return isAtStoredAddress || !renamesAll(kept);
-  }
-
-  /// A call to an address that another voter has taken over would close its connections.
-  private boolean isTakenOver(Voter stored) {
-    return configured.values().stream().anyMatch(each -> isAt(each, stored));
-  }
-
-  private void askForStoredSelf(RaftConfiguration kept, Voter other) throws InterruptedException {
-    Voter own = Peers.voter(Objects.requireNonNull(kept.getPeer(Peers.id(self))));
-    try {
-      if (links.reaches(other, own, incarnation).orElse(false)) {
-        isAtStoredAddress = true;
-      }
-    } catch (IOException e) {
-      LOG.debug("Voter {} is not at its stored address: {}", other.nodeId(), e.getMessage());
-    }
   }
 
   private void settle(Voter stored, Voter address) {
@@ -270,14 +265,11 @@ final class Addresses {
   }
 
   /// This node with its current address. If it was removed and added at another one, its configured
-  /// voters may still have the old address. They are the newer ones only if they give all voters
+  /// voters may still have the old address. They are the newer ones only if they give most voters
   /// new addresses, and this node its own port: a listener need not show a new host name.
   private Voter self(RaftConfiguration kept) {
     List<Voter> voters = Peers.voters(kept.getCurrentPeers());
-    boolean haveAllMoved =
-        self.port() == listening.port()
-            && voters.stream()
-                .noneMatch(each -> isAt(each, configured.getOrDefault(Peers.id(each), each)));
+    boolean haveAllMoved = self.port() == listening.port() && guard.movesMajority(voters);
     boolean isStoredRight =
         voters.size() > 1
             && voters.stream()
@@ -294,9 +286,10 @@ final class Addresses {
         : voter;
   }
 
-  /// Whether this node calls a voter at a new address that the quorum has not stored yet.
+  /// Whether this node or the voter has a new address that the quorum has not stored yet.
   boolean isMoving(RaftConfiguration kept, Voter voter) {
-    return haveChanged(kept) && !found.getOrDefault(voter, voter).equals(voter);
+    return haveChanged(kept)
+        && (guard.isActive() || !found.getOrDefault(voter, voter).equals(voter));
   }
 
   /// Calls voters at the addresses that `now` returns. These are the configured addresses, which
@@ -307,7 +300,9 @@ final class Addresses {
     return (to, message, deadline) -> {
       Voter moved = now.apply(to);
       if (moved.equals(to) && !mayCallStored.test(to)) {
-        throw new ConnectException("node %d has not moved with the voters".formatted(to.nodeId()));
+        throw new IOException(
+            "node %d is not called at %s:%d, which may be its address in a cluster that this one was copied from"
+                .formatted(to.nodeId(), to.host(), to.port()));
       }
       try {
         return transport.call(moved, message.duplicate(), deadline);
@@ -358,7 +353,7 @@ final class Addresses {
   }
 
   /// Logs where the settings and the quorum differ.
-  void compare(RaftConfiguration kept) {
+  private void compare(RaftConfiguration kept) {
     List<Voter> voters = Peers.voters(kept.getCurrentPeers());
     for (Voter voter : voters) {
       Voter other =

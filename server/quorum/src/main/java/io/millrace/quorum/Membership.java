@@ -143,6 +143,13 @@ final class Membership {
     return isCatchingUp;
   }
 
+  /// Whether a new directory is passing configurations from before its time. Their addresses may
+  /// lead to other nodes by now, such as the cluster that this one was copied from.
+  boolean isReplaying() {
+    Voter own = stored;
+    return isCatchingUp && (own == null || !Addresses.isAt(own, Peers.voter(self)));
+  }
+
   void noteCaughtUp() throws IOException {
     if (isCatchingUp) {
       host.disk().delete(directory.resolve(CATCHING_UP));
@@ -278,7 +285,7 @@ final class Membership {
       Voter other = Peers.decode(voterElsewhere);
       engine.fail(
           new MetadataLogException(
-              "This node was replaced: voter %d runs at %s:%d now. Do not start it again, and keep its directories if they have the only replicas of partitions. To add it as a new node, give it empty data directories, a node.id of its own, and controller.quorum.bootstrap.servers instead of controller.quorum.voters"
+              "This node was replaced: voter %d runs at %s:%d now. Do not start it again, and keep its directories if they have the only replicas of partitions. To add it as a new node, give it empty data directories, a node.id of its own, and controller.quorum.bootstrap.servers instead of controller.quorum.voters. If it belongs to a copy of the cluster, list the voters of the copy in controller.quorum.voters"
                   .formatted(other.nodeId(), other.host(), other.port())));
     }
   }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -30,7 +31,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
@@ -97,7 +97,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     this.links = new LinkChecks(host.clock(), transport);
     this.addresses = new Addresses(settings, host.disk(), links, incarnation);
-    this.transport = Addresses.redirect(transport, this::withCurrentAddress, this::mayCallStored);
+    this.transport = redirect(transport, addresses.guard()::mayCall);
     this.shadow = shadow;
     this.snapshots = new SnapshotFiles(host);
     this.founders = founders;
@@ -111,7 +111,13 @@ public final class RatisMetadataLog implements MetadataLog {
         new Witnesses(
             host.clock(), settings.self().nodeId(), witnessFile, this.transport, witnessed);
     this.leaderProbe = new LeaderProbe(host, this.transport, this::division);
-    this.membership = new Membership(host, this.transport, settings, incarnation, callbacks);
+    this.membership =
+        new Membership(
+            host,
+            redirect(transport, addresses.guard()::mayAskToObserve),
+            settings,
+            incarnation,
+            callbacks);
     this.notes = new ProgressNotes(host.clock(), callbacks);
     this.electionTimeout =
         new ElectionTimeout(settings.electionTimeoutMax(), this::setElectionTimeout);
@@ -351,6 +357,7 @@ public final class RatisMetadataLog implements MetadataLog {
     public void review() throws IOException {
       RatisQuorum current = Objects.requireNonNull(quorum);
       var _ = current.describe();
+      addresses.guard().check(division(), host.tasks());
       addresses.check(division().getRaftConf(), host.tasks());
       current.keepAddresses();
       running().retryFailedElection();
@@ -491,14 +498,17 @@ public final class RatisMetadataLog implements MetadataLog {
               "the metadata quorum in " + settings.directory() + " cannot start: " + e.getMessage(),
               e);
     }
+    addresses.begin(division().getRaftConf());
     quorum =
         new RatisQuorum(
             host.clock(), settings, addresses, started, machine, newLeader, followers, transport);
     isOpen = true;
-    addresses.compare(division().getRaftConf());
+    addresses.guard().check(division(), host.tasks());
     noteTask = host.tasks().startDedicated("metadata-progress", () -> notes.run(() -> isOpen));
     witnessTask =
-        host.tasks().startDedicated("metadata-witness", () -> witnesses.run(() -> isOpen));
+        host.tasks()
+            .startDedicated(
+                "metadata-witness", () -> witnesses.run(() -> isOpen, addresses.guard()::defers));
     membership.review();
     try {
       started.awaitApplied(committed, host.clock(), () -> isClosing || newHandOver.hasEnded());
@@ -518,19 +528,9 @@ public final class RatisMetadataLog implements MetadataLog {
     addresses.setHostGiven(value);
   }
 
-  private boolean mayCallStored(Quorum.Voter node) {
-    RunningEngine current = running;
-    if (current == null) {
-      return true;
-    }
-    try {
-      RaftConfiguration kept = current.division().getRaftConf();
-      return addresses.mayCallStored(kept)
-          || settings.voters().stream()
-              .anyMatch(each -> each.nodeId() == node.nodeId() && Addresses.isAt(each, node));
-    } catch (IOException closed) {
-      return false;
-    }
+  private QuorumTransport redirect(QuorumTransport direct, Predicate<Quorum.Voter> mayCall) {
+    return Addresses.redirect(
+        direct, this::withCurrentAddress, node -> mayCall.test(node) && !membership.isReplaying());
   }
 
   /// The voter with the address at which it is reached.
@@ -656,9 +656,16 @@ public final class RatisMetadataLog implements MetadataLog {
       @Override
       public Description describe() {
         RatisQuorum current = quorum;
-        return current == null
-            ? new Description(NOBODY, 0, 0, List.of(), List.of(), List.of())
-            : current.describe();
+        if (current == null) {
+          return new Description(NOBODY, 0, 0, List.of(), List.of(), List.of());
+        }
+        // This node would register at the leader's outdated address.
+        boolean isReplaying = membership.isReplaying();
+        Description now = current.describe();
+        return isReplaying
+            ? new Description(
+                NOBODY, now.leaderEpoch(), now.highWatermark(), List.of(), List.of(), List.of())
+            : now;
       }
 
       @Override

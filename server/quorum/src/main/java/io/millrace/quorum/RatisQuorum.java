@@ -108,11 +108,15 @@ final class RatisQuorum implements Quorum {
     for (Voter voter : voters) {
       replicas.add(replica(division, voter));
     }
+    List<Voter> current = voters.stream().map(voter -> addresses.now(kept, voter)).toList();
     return new Description(
         leaderId == null ? NOBODY : Peers.nodeId(leaderId),
         Math.toIntExact(division.getInfo().getCurrentTerm()),
         machine.nextOffset(),
-        voters.stream().map(voter -> addresses.now(kept, voter)).toList(),
+        // Brokers that find no leader here would try the other voters.
+        leaderId != null || current.stream().allMatch(addresses.guard()::mayCall)
+            ? current
+            : List.of(),
         replicas,
         Nodes.of(kept).observers().stream().map(each -> replica(division, each)).toList());
   }
@@ -168,7 +172,7 @@ final class RatisQuorum implements Quorum {
       int priority = 1 - Objects.requireNonNull(kept.getPeer(engine.id())).getPriority();
       // The observers may be those of the cluster that this one was copied from. They go first,
       // while no call reaches them.
-      boolean dropsObservers = !addresses.mayCallStored(kept) && !now.observers().isEmpty();
+      boolean dropsObservers = !now.observers().stream().allMatch(addresses.guard()::mayCall);
       var _ =
           changes.begin(
               now, dropsObservers ? now.withObservers(List.of()) : now.withVoters(moved), priority);
@@ -228,6 +232,7 @@ final class RatisQuorum implements Quorum {
       throws CommandFailedException, InterruptedException {
     adding.add(voter);
     try {
+      awaitStoredAddresses(voter, deadline);
       Candidates.Pong response = candidates.awaitResponse(voter, deadline);
       Optional<Voter> observer =
           find(changes.nodesAsLeader().observers(), voter.nodeId(), voter.directoryId());
@@ -252,6 +257,26 @@ final class RatisQuorum implements Quorum {
     } finally {
       adding.remove(voter);
     }
+  }
+
+  /// A new node knows only the stored addresses.
+  private void awaitStoredAddresses(Voter node, Deadline deadline)
+      throws CommandFailedException, InterruptedException {
+    while (addresses.guard().isActive()
+        && addresses.haveChanged(changes.divisionAsLeader().getRaftConf())) {
+      checkIsNew(node);
+      if (!links.hasTime(deadline)) {
+        throw notStoredYet(node.nodeId());
+      }
+      clock.sleep(PAUSE);
+    }
+  }
+
+  private static CommandFailedException notStoredYet(int nodeId) {
+    return new CommandFailedException(
+        ErrorCode.REQUEST_TIMED_OUT,
+        "The new addresses of the voters are not stored yet, so node %d would not find the others. Start or remove the voters that are down first"
+            .formatted(nodeId));
   }
 
   private List<Voter> respondingFollowers(Voter candidate, Admission admission)
@@ -397,10 +422,7 @@ final class RatisQuorum implements Quorum {
             Peers.id(leaving),
             FollowerInfo::getLastRpcResponseTime,
             settings.electionTimeoutMax())) {
-      throw new CommandFailedException(
-          ErrorCode.REQUEST_TIMED_OUT,
-          "The new addresses of the voters are not stored yet, so node %d would lose the others. Start or remove the voters that are down first"
-              .formatted(nodeId));
+      throw notStoredYet(nodeId);
     }
     if (Peers.id(leaving).equals(engine.id())) {
       try {

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -182,10 +183,13 @@ final class Witnesses {
   }
 
   /// The body of the task that keeps the other voters informed. Ends when `isOpen` is false.
-  void run(BooleanSupplier isOpen) throws InterruptedException {
+  ///
+  /// @param isDeferred whether a voter cannot be asked yet
+  void run(BooleanSupplier isOpen, Predicate<Voter> isDeferred) throws InterruptedException {
     while (isOpen.getAsBoolean()) {
       try {
         List<Voter> peers = engine.peers();
+        boolean asksAll = peers.stream().noneMatch(isDeferred);
         List<Integer> against = divergedAmong(peers);
         for (Voter peer : peers) {
           tryToCompare(peer);
@@ -198,7 +202,9 @@ final class Witnesses {
                   "voters %s have continued from a backup, and this node has the history that they lack. Records that were acknowledged after the backup are in this node's directories only: keep a copy of them. Then replace this voter as one that lost its disk (docs/cluster.md)"
                       .formatted(against)));
         }
-        hasAskedAll = true;
+        if (asksAll) {
+          hasAskedAll = true;
+        }
         save();
       } catch (IOException e) {
         LOG.debug("The progress of the other voters could not be stored: {}", e.getMessage());

@@ -350,6 +350,7 @@ final class FormerVoterTest {
       quorum.network.move(2, "");
       TestQuorum.Node second = quorum.open(settings);
       second.log().follow(second.recorder());
+      quorum.await("a leader", () -> second.log().quorum().describe().hasLeader());
       assertThat(second.log().quorum().describe().voters()).contains(SECOND);
 
       quorum.change(leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
@@ -361,6 +362,9 @@ final class FormerVoterTest {
   void aSoleVoterStoresItsNewAddressWithoutAListOfVoters() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
       var _ = startWithObserver(quorum);
+      // Without a record of its earlier settings, the node could not tell that they change.
+      quorum.stop(1);
+      quorum.start(1, List.of());
       quorum.stop(1);
       quorum.network.move(1, ".example");
       Voter moved = quorum.network.whereItIs(TestQuorum.voter(1));

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// All voters start at new addresses.
 @Timeout(300)
@@ -43,13 +45,37 @@ final class MovedQuorumTest {
         quorum.host.clock().sleep(QuorumRpc.RETRY_PAUSE);
       }
       quorum.awaitEverywhere(quorum.commit("copied"));
+      // A new node passes the original's addresses in the log.
+      quorum.start(5, List.of());
+      quorum.change(
+          leader -> leader.addVoter(quorum.network.whereItIs(TestQuorum.voter(5)), Deadline.NEVER));
 
       assertThat(quorum.network.sentToTwins).containsOnly(RpcMessage.PROBE);
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aCopyThatListsOnlySomeVotersDoesNotStandForElectionInItsOriginal(int listed)
+      throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.startAll(1, 2, 3);
+      quorum.awaitEverywhere(quorum.commit("founded"));
+      moveAll(quorum);
+      quorum.network.twins.addAll(TestQuorum.voters(1, 2, 3));
+
+      quorum.start(1, TestQuorum.voters(1, 2).subList(0, listed));
+      quorum.await("a call", () -> !quorum.network.sentToTwins.isEmpty());
+      quorum.host.clock().sleep(Duration.ofSeconds(1)); // An election would have begun by now.
+
+      assertThat(quorum.network.sentToTwins).isSubsetOf(RpcMessage.PROBE, RpcMessage.OBSERVE);
+      assertThat(quorum.node(1).log().quorum().describe().voters())
+          .doesNotContainAnyElementsOf(quorum.network.twins);
+    }
+  }
+
   @Test
-  void aVoterIsRemovedOnlyOnceTheNewAddressesAreStored() throws Exception {
+  void aRunningVoterIsAddedOrRemovedOnlyOnceTheNewAddressesAreStored() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
       quorum.electAfter(Duration.ofSeconds(3));
       quorum.startAll(1, 2, 3, 4);
@@ -62,6 +88,9 @@ final class MovedQuorumTest {
           leader -> leader.removeVoter(leaving.nodeId(), leaving.directoryId(), Deadline.NEVER);
 
       assertThatThrownBy(() -> removal.make(quorum.leader().log().quorum()))
+          .hasMessageContaining("not stored yet");
+      Deadline soon = quorum.host.clock().deadlineIn(Duration.ZERO);
+      assertThatThrownBy(() -> quorum.leader().log().quorum().addVoter(TestQuorum.voter(5), soon))
           .hasMessageContaining("not stored yet");
 
       quorum.change(leader -> leader.removeVoter(4, LAST.directoryId(), Deadline.NEVER));

@@ -153,6 +153,10 @@ public final class ClusterIdentity {
         boolean rejoins =
             config.node().isController()
                 && config.settings().get(BrokerKeys.CONTROLLER_QUORUM_AUTO_JOIN_ENABLE);
+        if (!rejoins && config.node().isController() && response.voters().isEmpty()) {
+          problem = "%s does not know the voters yet, so this node waits".formatted(controller);
+          continue;
+        }
         if (!rejoins
             && response.voters().stream().anyMatch(each -> each.nodeId() == config.node().id())) {
           throw new IOException(

@@ -78,6 +78,12 @@ public final class ProvenAddress {
     }
   }
 
+  public void noteIfFirst(Voter stored) {
+    if (proof.isEmpty()) {
+      note(stored);
+    }
+  }
+
   private String proofOf(Voter stored) {
     return String.join("\n", text(stored), listener, configured);
   }
