@@ -21,6 +21,9 @@ record TestJobs(Project project, Options options, Path logs) {
       "build/plugins/plugin[artifactId='maven-surefire-plugin']/configuration/";
   private static final Pattern TEST_FILE = Pattern.compile(".*(Test|IT)\\.java");
 
+  private static final Pattern TEST_METHOD =
+      Pattern.compile("(?m)^ *@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
+
   /// The texts by which a test class shows that it does more in the part `long`.
   private static final List<String> LONGER =
       List.of("@Tag(\"long\")", "\"millrace.rounds\"", "SimulatedSeeds.check(", "Series.sample(");
@@ -76,6 +79,9 @@ record TestJobs(Project project, Options options, Path logs) {
           if (mayBeInPart(source)) {
             classes.add(new TestClass(module, name, source.length()));
           }
+        } else if (hasOwnTests(Files.readString(file))) {
+          throw new UsageException(
+              "%s has tests that would never run: its name must end in Test".formatted(file));
         }
       }
     }
@@ -91,6 +97,10 @@ record TestJobs(Project project, Options options, Path logs) {
       classes.removeIf(each -> patterns.stream().noneMatch(pattern -> pattern.matches(each.name)));
     }
     return classes;
+  }
+
+  private static boolean hasOwnTests(String source) {
+    return TEST_METHOD.matcher(source).find() && !source.contains("abstract class ");
   }
 
   private String patterns() {

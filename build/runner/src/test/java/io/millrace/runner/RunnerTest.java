@@ -91,6 +91,15 @@ final class RunnerTest {
   }
 
   @Test
+  void aTestClassWithAnotherNameIsRefused() throws Exception {
+    compile("OneTest", "@Test void good() {}");
+    compile("TwoTests", "\n@Test void good() {}");
+    Result result = run("default");
+    assertThat(result.exitCode).isNotZero();
+    assertThat(result.output).contains("TwoTests.java has tests that would never run");
+  }
+
+  @Test
   void aJvmThatExitsEarlyFails() throws Exception {
     compile("OneTest", "@Test void exits() { System.exit(0); }");
     Result result = run("default");
