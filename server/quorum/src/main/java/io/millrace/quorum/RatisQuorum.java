@@ -49,6 +49,9 @@ final class RatisQuorum implements Quorum {
 
   private static final Duration MOMENT = Duration.ofSeconds(1);
 
+  /// New addresses are stored within this time once all voters run.
+  private static final Duration STORING_WAIT = Duration.ofSeconds(10);
+
   /// How long the engine may take to transfer leadership to another voter.
   private static final Duration LONGEST_TRANSFER = Duration.ofSeconds(10);
 
@@ -262,10 +265,11 @@ final class RatisQuorum implements Quorum {
   /// A new node knows only the stored addresses.
   private void awaitStoredAddresses(Voter node, Deadline deadline)
       throws CommandFailedException, InterruptedException {
+    Deadline limit = clock.deadlineIn(STORING_WAIT);
     while (addresses.guard().isActive()
         && addresses.haveChanged(changes.divisionAsLeader().getRaftConf())) {
       checkIsNew(node);
-      if (!links.hasTime(deadline)) {
+      if (!links.hasTime(deadline) || clock.isPast(limit)) {
         throw notStoredYet(node.nodeId());
       }
       clock.sleep(PAUSE);
