@@ -21,11 +21,14 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.MetadataRequest;
 import io.millrace.protocol.message.MetadataResponse;
+import io.millrace.protocol.message.ProduceRequest;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +72,34 @@ final class ClientOutageTest {
             }
           });
       assertThat(logged(scenario)).anyMatch(event -> event.kind() == Kind.RECOVERED);
+    }
+  }
+
+  @Test
+  void aRefusedBatchIsSentAgainLessAndLessOften() {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
+      scenario.create("strict", 1, 3, Map.of("min.insync.replicas", "3"));
+      SimulatedCluster.Node follower =
+          scenario.cluster.node(scenario.leader("strict").id() % 3 + 1);
+      follower.kill();
+      scenario.pass(Duration.ofSeconds(20));
+      AtomicInteger attempts = new AtomicInteger();
+      Tap produces =
+          exchange -> attempts.addAndGet(exchange.request() instanceof ProduceRequest ? 1 : 0);
+      scenario.run(
+          () -> {
+            try (Client client = scenario.connect(produces)) {
+              var receipt = client.topic("strict").sendAsync("key", "value");
+              scenario.sleep(Duration.ofSeconds(2));
+              assertThat(attempts.get()).isGreaterThan(20);
+              scenario.sleep(Duration.ofSeconds(20));
+              attempts.set(0);
+              scenario.sleep(Duration.ofSeconds(20));
+              assertThat(attempts.get()).isBetween(15, 20);
+              follower.restart();
+              assertThat(receipt.join().offset()).isZero();
+            }
+          });
     }
   }
 

@@ -12,6 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -190,7 +191,12 @@ public final class Fetcher implements Closeable {
         .start(
             "fetch again",
             () -> {
-              cluster.host().clock().sleep(cluster.pause(1));
+              Duration extra =
+                  Collections.min(
+                      left.stream()
+                          .map(feed -> feed.retries(cluster.observation()).extraBackoff())
+                          .toList());
+              cluster.host().clock().sleep(cluster.pause(1).plus(extra));
               left.forEach(this::reportMissingLeader);
               routeToNodes(left);
             });

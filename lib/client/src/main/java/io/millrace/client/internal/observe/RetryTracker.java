@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class RetryTracker {
   private static final Duration ROUTINE = Duration.ofSeconds(3);
 
+  private static final Duration MAX_EXTRA_BACKOFF = Duration.ofSeconds(1);
+
   private final Observation observation;
   private final String subject;
 
@@ -43,6 +45,14 @@ public final class RetryTracker {
 
   public void retry(Throwable cause) {
     retry(String.valueOf(cause.getMessage()), cause);
+  }
+
+  /// Returns what to add to the backoff. It is zero during a failover, and then grows with the
+  /// outage, so that clients do not flood a cluster that is already in trouble.
+  public Duration extraBackoff() {
+    Long since = sinceNanos;
+    long nanos = since == null ? 0 : elapsed(since).minus(ROUTINE).toNanos() / 10;
+    return Duration.ofNanos(Math.clamp(nanos, 0, MAX_EXTRA_BACKOFF.toNanos()));
   }
 
   /// Records a success. Costs one volatile read if there was no failure.

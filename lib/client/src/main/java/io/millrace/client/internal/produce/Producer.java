@@ -331,7 +331,9 @@ public final class Producer implements Closeable {
         .start(
             "retry of " + queue.partition(),
             () -> {
-              cluster.host().clock().sleep(cluster.pause(1));
+              RetryTracker retries = troubles.get(queue.partition());
+              Duration extra = retries == null ? Duration.ZERO : retries.extraBackoff();
+              cluster.host().clock().sleep(cluster.pause(1).plus(extra));
               if (queue.resume()) {
                 place(queue);
               }
