@@ -2,6 +2,7 @@ package io.millrace.metadata.config;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,7 +18,7 @@ public final class Config {
   public static final Duration FOREVER = Duration.ofDays(10_000);
 
   private final ConfigTable table;
-  private final TreeMap<String, Object> given = new TreeMap<>();
+  private final Map<String, Object> given = new HashMap<>();
   private final TreeMap<String, String> texts = new TreeMap<>();
 
   private Config(ConfigTable table) {
@@ -95,6 +96,6 @@ public final class Config {
 
   private @Nullable Object value(String name) {
     @Nullable Object value = given.get(name);
-    return value != null ? value : table.get(name).defaultValue().orElse(null);
+    return value != null ? value : table.defaultValue(name);
   }
 }

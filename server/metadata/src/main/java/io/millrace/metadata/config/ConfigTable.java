@@ -6,8 +6,10 @@ import io.millrace.metadata.config.ConfigDefinition.Trait;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,9 @@ public final class ConfigTable {
   private final String noun;
   private final TreeMap<String, Entry> entries = new TreeMap<>();
 
+  /// The same entries, for lookups: names share long prefixes, which makes comparing them slow.
+  private final Map<String, Entry> byName = new HashMap<>();
+
   private ConfigTable(String noun) {
     this.noun = noun;
   }
@@ -58,6 +63,7 @@ public final class ConfigTable {
       table.entries.put(line.substring(0, line.indexOf('|')).strip(), new Entry(line));
       start = end + 1;
     }
+    table.byName.putAll(table.entries);
     return table;
   }
 
@@ -66,6 +72,7 @@ public final class ConfigTable {
   private static final class Entry {
     private final String line;
     private volatile @Nullable ConfigDefinition definition;
+    private volatile @Nullable Object defaultValue;
 
     Entry(String line) {
       this.line = line;
@@ -76,6 +83,15 @@ public final class ConfigTable {
       if (known == null) {
         known = parse(line);
         definition = known;
+      }
+      return known;
+    }
+
+    @Nullable Object defaultValue() {
+      Object known = defaultValue;
+      if (known == null) {
+        known = definition().defaultValue().orElse(null);
+        defaultValue = known;
       }
       return known;
     }
@@ -153,18 +169,27 @@ public final class ConfigTable {
   }
 
   public Optional<ConfigDefinition> find(String name) {
-    Entry entry = entries.get(name);
+    Entry entry = byName.get(name);
     return entry == null ? Optional.empty() : Optional.of(entry.definition());
   }
 
   /// The setting with that name. Throws an [InvalidConfigException] that names the nearest known
   /// setting.
   public ConfigDefinition get(String name) {
-    Entry entry = entries.get(name);
+    return entry(name).definition();
+  }
+
+  /// The parsed default of a known setting; null if it has none.
+  @Nullable Object defaultValue(String name) {
+    return entry(name).defaultValue();
+  }
+
+  private Entry entry(String name) {
+    Entry entry = byName.get(name);
     if (entry == null) {
       throw unknown(name);
     }
-    return entry.definition();
+    return entry;
   }
 
   /// Reads and checks a value. Throws [InvalidConfigException] for a wrong value or an unknown
@@ -212,7 +237,8 @@ public final class ConfigTable {
     int limit = Math.min(NEAREST_LIMIT, 1 + name.length() / 3);
     String best = null;
     for (String known : entries.keySet()) {
-      int distance = distance(name, known);
+      int atLeast = Math.abs(name.length() - known.length());
+      int distance = atLeast > limit ? atLeast : distance(name, known);
       if (distance <= limit) {
         best = known;
         limit = distance - 1;
