@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -52,6 +53,9 @@ public final class BackupMaintenance {
 
   /// The key of a manifest that no listing has shown yet; empty if there is none.
   private String unlisted = "";
+
+  /// The manifests of the last listing. The next one has nearly the same.
+  private volatile Map<String, Manifest.Name> lastNames = Map.of();
 
   /// Stops the sweep, which would keep nothing for the manifests that it cannot see.
   private volatile boolean hasIncompleteListings;
@@ -125,11 +129,16 @@ public final class BackupMaintenance {
     return clock.deadlineIn(Duration.ofMillis(Math.clamp(interval.toMillis() / 50, 20, 1_000)));
   }
 
+  private Optional<ManifestListing> prove() throws IOException, InterruptedException {
+    Optional<ManifestListing> listing = ownership.prove(lastNames);
+    lastNames = listing.map(ManifestListing::names).orElse(Map.of());
+    return listing;
+  }
+
   private void saveNow() throws IOException, InterruptedException {
     // Read before the proof, so that the ticket is refused if another has come between.
     ArchiveRecord state = catalog.committed().archive().state();
-    Optional<ManifestListing> listing =
-        ownership.prove().filter(each -> each.archive().equals(state.id()));
+    Optional<ManifestListing> listing = prove().filter(each -> each.archive().equals(state.id()));
     if (listing.isEmpty()) {
       return;
     }
@@ -147,7 +156,7 @@ public final class BackupMaintenance {
       Manifest.Name name =
           writer.write(buckets.own(), listing.get(), image, ticket, clock.wallMs());
       unlisted = name.key(state.id());
-      if (!confirmListed(ManifestListing.of(buckets.own(), state.id()))) {
+      if (!confirmListed(ManifestListing.of(buckets.own(), state.id(), lastNames))) {
         return;
       }
       catalog.commit(clock, List.of(StateChange.saved(state.id(), name.restorableMs())), false);
@@ -204,7 +213,7 @@ public final class BackupMaintenance {
 
   /// Returns the number of pages of objects that it has listed.
   private int sweepNow() throws IOException, InterruptedException {
-    Optional<ManifestListing> listing = ownership.prove();
+    Optional<ManifestListing> listing = prove();
     ClusterImage image = catalog.committed();
     if (listing.isEmpty() || !listing.get().archive().equals(image.archive().state().id())) {
       return 0;

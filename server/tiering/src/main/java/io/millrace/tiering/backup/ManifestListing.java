@@ -44,12 +44,23 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries, Map<String, Mani
           .thenComparingLong(name -> name.ticket().number());
 
   static ManifestListing of(Bucket bucket, Uuid archive) throws IOException, InterruptedException {
+    return of(bucket, archive, Map.of());
+  }
+
+  /// @param parsed the names of an earlier listing, which need no parsing again
+  static ManifestListing of(Bucket bucket, Uuid archive, Map<String, Manifest.Name> parsed)
+      throws IOException, InterruptedException {
     List<Store.Entry> entries = new ArrayList<>();
     bucket.list(Keys.manifests(archive), entries::addAll);
     entries.sort(Comparator.comparing(Store.Entry::key));
     Map<String, Manifest.Name> names = new HashMap<>();
     for (Store.Entry each : entries) {
-      Manifest.Name.in(each.key()).ifPresent(name -> names.put(each.key(), name));
+      Manifest.Name known = parsed.get(each.key());
+      if (known != null) {
+        names.put(each.key(), known);
+      } else {
+        Manifest.Name.in(each.key()).ifPresent(name -> names.put(each.key(), name));
+      }
     }
     return new ManifestListing(archive, entries, names);
   }
@@ -73,17 +84,19 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries, Map<String, Mani
   }
 
   private long highest(Pattern kind) {
-    return entries.stream().mapToLong(each -> numberIn(kind, each)).max().orElse(-1);
+    return entries.stream()
+        .filter(each -> !names.containsKey(each.key()))
+        .mapToLong(each -> numberIn(kind, each))
+        .max()
+        .orElse(-1);
   }
 
   /// Whether a key shows that another history has written here. The image must be at least as new
   /// as this listing.
   boolean hasForeign(ClusterImage image) {
     for (Store.Entry entry : entries) {
-      Matcher key = Keys.lastPart(TICKET, entry.key());
       Optional<Manifest.Name> name = nameOf(entry);
-      Ticket ticket =
-          key.matches() ? Ticket.in(key, 1) : name.map(Manifest.Name::ticket).orElse(Ticket.NONE);
+      Ticket ticket = name.isPresent() ? name.get().ticket() : ticketIn(entry);
       if (ticket.equals(Ticket.NONE)
           ? name.filter(each -> each.offset() > image.offset()).isPresent()
           : image.archive().isForeign(ticket.sequence(), ticket.number())) {
@@ -91,6 +104,11 @@ record ManifestListing(Uuid archive, List<Store.Entry> entries, Map<String, Mani
       }
     }
     return false;
+  }
+
+  private static Ticket ticketIn(Store.Entry entry) {
+    Matcher key = Keys.lastPart(TICKET, entry.key());
+    return key.matches() ? Ticket.in(key, 1) : Ticket.NONE;
   }
 
   boolean hasReader(long nowMs) {

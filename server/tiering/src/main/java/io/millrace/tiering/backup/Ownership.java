@@ -13,6 +13,7 @@ import io.millrace.tiering.bucket.Keys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,13 +36,16 @@ public record Ownership(Host host, int brokerId, Catalog catalog, Buckets bucket
 
   /// Branches if the archive has another history.
   public void ensure() throws IOException, InterruptedException {
-    var _ = prove();
+    var _ = prove(Map.of());
   }
 
   /// Returns the manifests of the archive if it is this cluster's. Otherwise it branches.
-  Optional<ManifestListing> prove() throws IOException, InterruptedException {
+  ///
+  /// @param parsed the names of an earlier listing
+  Optional<ManifestListing> prove(Map<String, Manifest.Name> parsed)
+      throws IOException, InterruptedException {
     Uuid id = catalog.committed().archive().state().id();
-    ManifestListing listing = ManifestListing.of(buckets.own(), id);
+    ManifestListing listing = ManifestListing.of(buckets.own(), id, parsed);
     if (isInForce() && listing.hasForeign(catalog.committed())) {
       // This broker's metadata may only be behind those of the one that wrote the key.
       catalog.commit(host.clock(), List.of(), false);

@@ -21,7 +21,7 @@ public final class Keys {
   public static final String ARCHIVES = "archives/";
   public static final String MANIFESTS = "manifests/";
 
-  private static final Pattern PART = Pattern.compile(".*/(\\d{1,18})-(\\d{1,18})\\.\\d+");
+  private static final Pattern PART = Pattern.compile("(\\d{1,18})-(\\d{1,18})\\.\\d+");
 
   private Keys() {}
 
@@ -35,7 +35,7 @@ public final class Keys {
 
     /// The object that a key is a part of; empty for a key that no broker has written.
     public static Optional<Name> in(String key) {
-      Matcher part = PART.matcher(key);
+      Matcher part = lastPart(PART, key);
       return part.matches()
           ? Optional.of(new Name(Long.parseLong(part.group(1)), Long.parseLong(part.group(2))))
           : Optional.empty();
