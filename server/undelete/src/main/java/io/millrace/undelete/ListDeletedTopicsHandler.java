@@ -22,6 +22,8 @@ import java.util.Optional;
 record ListDeletedTopicsHandler(
     ClusterMetadata metadata, LatestMetadata latest, BrokerSettings settings)
     implements ApiHandler<ListDeletedTopicsRequest> {
+  static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
+
   @Override
   public ApiKey api() {
     return ApiKey.LIST_DELETED_TOPICS;
@@ -35,7 +37,12 @@ record ListDeletedTopicsHandler(
   @Override
   public Reply handle(ListDeletedTopicsRequest request, RequestContext context)
       throws InterruptedException {
-    latest.await();
+    // A client undeletes or purges what it finds under a name, so that list must be complete.
+    if (request.name() == null || request.name().isEmpty()) {
+      latest.await();
+    } else if (!latest.await(CATCH_UP_TIMEOUT)) {
+      return new Reply.Now(failure(ErrorCode.REQUEST_TIMED_OUT, context.version()).orElseThrow());
+    }
     ClusterImage image = metadata.committed();
     Duration retention = settings.effective(image).get(BrokerKeys.DELETED_TOPIC_RETENTION_MS);
     List<ListDeletedTopicsResponse.ListedDeletedTopic> topics =

@@ -54,7 +54,10 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
   }
 
   private Outcome undelete(UndeleteTopicRequest request) throws InterruptedException {
-    latest.await();
+    if (!latest.await(ListDeletedTopicsHandler.CATCH_UP_TIMEOUT)) {
+      return new Outcome(
+          ErrorCode.REQUEST_TIMED_OUT, "This broker has not caught up with the controller");
+    }
     ClusterImage image = link.metadata().committed();
     if (isBack(image, request)) {
       return confirmRetry(request);

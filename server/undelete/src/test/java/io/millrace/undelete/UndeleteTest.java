@@ -17,8 +17,10 @@ import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.admin.Topics;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ApiKey;
 import io.millrace.simulator.SimulatedDisk;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.segment.Deletions;
@@ -166,9 +168,54 @@ final class UndeleteTest {
             client.topic("a").send("key", "again");
             assertThat(read(client, "a")).containsExactly("old", "older", "again");
             assertThat(read(client, "b")).containsExactly("new");
+            scenario.await("the metadata", scenario.cluster::isSettled);
             assertThat(client.admin().groups().offsets("readers")).isEqualTo(Map.of(A, 2L, B, 1L));
           });
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aBrokerWithStaleMetadataDoesNotHideADeletedTopic(boolean purges) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
+      scenario.cluster.quorum().calmDown();
+      run(scenario, (client, _) -> fill(client, "a", 3, "1"));
+      scenario.await(scenario.cluster::isSettled);
+      int stale = scenario.cluster.quorum().leaderId() % 3 + 1;
+      scenario.cluster.quorum().delay(stale);
+      Node other = scenario.cluster.node(scenario.cluster.quorum().leaderId());
+      run(scenario, (_, topics) -> topics.delete("a"), only(other, ApiKey.DELETE_TOPICS));
+      scenario
+          .host
+          .tasks()
+          .start(
+              "catch-up",
+              () -> {
+                scenario.sleep(Duration.ofSeconds(4));
+                scenario.cluster.quorum().delay(Quorum.NOBODY);
+              });
+      run(
+          scenario,
+          (_, topics) -> {
+            if (purges) {
+              topics.purge("a");
+            } else {
+              topics.undelete("a");
+            }
+          },
+          only(scenario.cluster.node(stale), ApiKey.LIST_DELETED_TOPICS));
+      assertThat(scenario.cluster.image().topics().trash().topics()).isEmpty();
+      assertThat(scenario.cluster.image().topic("a").isEmpty()).isEqualTo(purges);
+    }
+  }
+
+  /// Lets requests of an API reach one node only.
+  private static ClientWire.Tap only(Node node, ApiKey api) {
+    return exchange -> {
+      if (exchange.api() == api && !exchange.node().equals(node.address())) {
+        exchange.lose();
+      }
+    };
   }
 
   /// The broker is down during the delete, during the undelete, or both.

@@ -81,6 +81,10 @@ public final class LatestMetadata {
     return link.isLeading().getAsBoolean() || catchUp(deadline);
   }
 
+  public boolean await(Duration timeout) throws InterruptedException {
+    return await(link.clock().deadlineIn(timeout));
+  }
+
   private boolean catchUp(Deadline deadline) throws InterruptedException {
     try {
       var response =
