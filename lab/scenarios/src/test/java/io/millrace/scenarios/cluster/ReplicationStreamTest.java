@@ -63,7 +63,7 @@ final class ReplicationStreamTest {
   @Test
   void aRecordCostsEachFollowerTwoMessagesThatNameNoIdlePartition() {
     fixture.create("idle", 30, 3, Map.of());
-    fixture.await(fixture.cluster::isWhole);
+    fixture.await(fixture.cluster::isSettled);
     fixture.run(
         client -> {
           Topic<String, String> topic = client.topic(NAME.topic());

@@ -126,7 +126,7 @@ final class UnequalCompactionTest {
   private List<Long> offsetsOfKeyAt(int id) {
     if (site.leader(NAME.topic()).id() != id) {
       site.run(client -> client.admin().topics().lead(NAME, id));
-      site.await(() -> site.leader(NAME.topic()).id() == id);
+      site.await(() -> site.leader(NAME.topic()).id() == id && site.cluster.isKnownEverywhere());
     }
     return site.ask(
         client -> {
