@@ -144,7 +144,6 @@ final class Addresses {
 
   /// Finds out in the background where the voters respond. Called regularly.
   void check(RaftConfiguration kept, Tasks tasks) {
-
     for (Voter stored : inDoubt(kept).toList()) {
       if (beingChecked.add(stored)) {
         tasks.start(

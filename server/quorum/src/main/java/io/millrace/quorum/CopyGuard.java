@@ -129,8 +129,7 @@ final class CopyGuard {
         return isReached.get();
       }
       // A voter of an earlier version cannot be asked. Behind address translation, this node may
-      // not
-      // reach its own address.
+      // not reach its own address.
       return links.leadsTo(own, incarnation) || !(isWholeMove || links.responds(own));
     } catch (IOException e) {
       LOG.debug("Voter {} is not at its stored address: {}", witness.nodeId(), e.getMessage());
