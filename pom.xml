@@ -127,6 +127,8 @@
     <!-- The processes of tests live for seconds: the optimizing compiler takes more than it gives, and so
          does a collector with tasks of its own. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <!-- With its default sizes, the collector spends most of its time on growing them. -->
+    <test.collector>-XX:+UseSerialGC -Xms640m -XX:NewSize=320m -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.collector>
     <!-- The tags of the parts that build/test runs on request. -->
     <tests.left.out>interop,integrations,deploy,chaos,manual,long,seeds</tests.left.out>
     <!-- How many times as many random cases as usual. -->
@@ -591,7 +593,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>${test.jvm.flags} ${test.compiler} -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</argLine>
+          <argLine>${test.jvm.flags} ${test.compiler} ${test.collector} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</argLine>
           <!-- For the brokers that tests start. -->
           <environmentVariables>
             <MILLRACE_JAVA_OPTS>${test.compiler}</MILLRACE_JAVA_OPTS>

@@ -34,9 +34,9 @@ final class DocsTest {
 
   private static final Pattern COMMENT = Pattern.compile("(?m)//.*$");
   private static final Pattern DECLARATION =
-      Pattern.compile("\\b(?:class|interface|record|enum) ([A-Z]\\w*)");
+      Pattern.compile("(?:class|interface|record|enum) ([A-Z]\\w*)");
   private static final Pattern WORD = Pattern.compile("[A-Za-z_]\\w*");
-  private static final Pattern DOTTED = Pattern.compile("[a-z]\\w*(?:\\.\\w+){2,}");
+  private static final Pattern DOTTED = Pattern.compile("(?<![a-z])[a-z]\\w*+(?:\\.\\w++){2,}");
 
   /// The words in the sources that declare a class, by its name.
   private final Map<String, Set<String>> members = new HashMap<>();

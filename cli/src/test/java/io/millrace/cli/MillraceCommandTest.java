@@ -47,9 +47,8 @@ final class MillraceCommandTest {
     }
     for (String line : Examples.LINES) {
       String arguments = line.replaceAll(".*millrace | > .*", "").replaceAll("'[^']*'", "word");
-      assertThat(
-              MillraceCommand.commandLine(null).parseArgs(arguments.split(" ", -1)).hasSubcommand())
-          .isTrue();
+      String[] words = arguments.split(" ", -1);
+      assertThat(MillraceCommand.commandLine(words[0]).parseArgs(words).hasSubcommand()).isTrue();
     }
   }
 

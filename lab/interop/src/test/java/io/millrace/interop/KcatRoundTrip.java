@@ -81,6 +81,8 @@ public final class KcatRoundTrip {
     return List.of(
         Repository.java(),
         "-Xmx512M",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
         "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
         "-cp",
         Repository.find().kafkaClassPath(),

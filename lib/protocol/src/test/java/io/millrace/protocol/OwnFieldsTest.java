@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /// Our own tagged fields have the tags and bytes that released versions read and write.
 class OwnFieldsTest {
   private static final String FIELDS = readFields();
+  private static final Map<String, Boolean> IS_OWN = new ConcurrentHashMap<>();
   private static final Uuid ID = new Uuid(1, 2);
   private static final String ID_HEX = "0000000000000001 0000000000000002";
 
@@ -39,10 +42,9 @@ class OwnFieldsTest {
 
   /// Whether `fields.json` adds a field of this name to this struct.
   static boolean isOwn(Class<?> struct, String field) {
-    return Pattern.compile(
-            "(?i)\"name\": \"%s\",[^]]*[\".]%s\"".formatted(field, struct.getSimpleName()))
-        .matcher(FIELDS)
-        .find();
+    return IS_OWN.computeIfAbsent(
+        "(?i)\"name\": \"" + field + "\",[^]]*[\".]" + struct.getSimpleName() + "\"",
+        pattern -> Pattern.compile(pattern).matcher(FIELDS).find());
   }
 
   @Test

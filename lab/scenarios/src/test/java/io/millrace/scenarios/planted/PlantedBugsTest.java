@@ -32,11 +32,6 @@ class PlantedBugsTest {
           PlantedBug.NO_DEDUPLICATION,
           PlantedBug.SHOWS_ABORTED);
 
-  /// For a JVM that lives for seconds, the optimizing compiler and a concurrent collector cost more
-  /// than they save.
-  private static final List<String> SHORT_LIVED =
-      List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
-
   @TempDir private Path directory;
 
   static List<PlantedBug> bugs() {
@@ -83,7 +78,7 @@ class PlantedBugsTest {
     omission.write(classes);
     List<String> arguments = List.of(Integer.toString(SEEDS), bug.name());
     List<String> lines =
-        new SimulatedJvm(SHORT_LIVED, classes, PlantedBugsRun.class, arguments).call();
+        new SimulatedJvm(SimulatedJvm.SHORT_LIVED, classes, PlantedBugsRun.class, arguments).call();
     return String.join("\n", lines);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedJvm;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import io.millrace.metadata.log.RecordFrame;
@@ -11,6 +12,7 @@ import io.millrace.metadata.record.TableRecord;
 import io.millrace.metadata.table.Position;
 import io.millrace.protocol.message.WriteTablesRequest;
 import io.millrace.scenarios.oracle.Excuses;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -47,17 +49,18 @@ class SwarmTest {
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)
   void aMirrorAndTablesFollowAndDoTheSameInAnotherJvm() throws Exception {
-    List<String> usual = runInOwnJvm("-XX:hashCode=5");
-    assertThat(usual).singleElement().asString().contains("mirror audit", "table audit");
-    assertThat(runInOwnJvm("-XX:hashCode=2")).isEqualTo(usual);
+    for (int seed : Series.sample(List.of(0, Features.ALL_EVERY, 2 * Features.ALL_EVERY), 1)) {
+      List<String> usual = runInOwnJvm(seed, "-XX:hashCode=5");
+      assertThat(usual).singleElement().asString().contains("mirror audit", "table audit");
+      assertThat(runInOwnJvm(seed, "-XX:hashCode=2")).isEqualTo(usual);
+    }
   }
 
   /// In this JVM, a parallel simulation may hold a static lock, which changes the order of tasks.
-  private static List<String> runInOwnJvm(String flag) throws Exception {
-    var flags = List.of("-XX:TieredStopAtLevel=1", "-XX:+UnlockExperimentalVMOptions", flag);
-    return new SimulatedJvm(
-            flags, null, SwarmRun.class, List.of(Long.toString(2L * Features.ALL_EVERY)))
-        .call();
+  private static List<String> runInOwnJvm(int seed, String flag) throws Exception {
+    List<String> flags = new ArrayList<>(SimulatedJvm.SHORT_LIVED);
+    flags.addAll(List.of("-XX:+UnlockExperimentalVMOptions", flag));
+    return new SimulatedJvm(flags, null, SwarmRun.class, List.of(Integer.toString(seed))).call();
   }
 
   /// Changes the commits of tables on their way to a controller on another node.

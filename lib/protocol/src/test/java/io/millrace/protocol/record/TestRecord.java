@@ -83,11 +83,12 @@ record TestRecord(
   static String randomText(SplittableRandom random, int maxLength) {
     int length = random.nextInt(maxLength + 1);
     int letters = random.nextInt(1, 60);
-    StringBuilder text = new StringBuilder(length);
-    while (text.length() < length) {
-      text.append((char) ('0' + random.nextInt(letters)));
+    byte[] text = new byte[length];
+    random.nextBytes(text);
+    for (int i = 0; i < length; i++) {
+      text[i] = (byte) ('0' + ((text[i] & 0xff) * letters >> 8));
     }
-    return text.toString();
+    return new String(text, UTF_8);
   }
 
   /// Our batch of these records, from offset 0.

@@ -15,9 +15,11 @@ import io.millrace.simulator.Simulation;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwk.JsonWebKey.OutputControlLevel;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.RsaJsonWebKey;
 import org.jose4j.jwk.RsaJwkGenerator;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TokensTest {
+  private static final List<RsaJsonWebKey> KEYS = new ArrayList<>();
+
   private static String token(RsaJsonWebKey key, long endMs) throws IOException {
     JwtClaims claims = new JwtClaims();
     claims.setSubject("alice");
@@ -91,10 +95,18 @@ class TokensTest {
     }
   }
 
-  /// The issuer has stopped responding when its keys are due for a refresh.
+  /// The issuer has stopped responding when its keys are due for a refresh. Generating a key takes
+  /// seconds, so the tests share two. Each gets a copy, to set its id.
+  private static RsaJsonWebKey key(int index) throws Exception {
+    while (KEYS.size() <= index) {
+      KEYS.add(RsaJwkGenerator.generateJwk(2048));
+    }
+    return new RsaJsonWebKey(KEYS.get(index).toParams(OutputControlLevel.INCLUDE_PRIVATE));
+  }
+
   @Test
   void nobodyWaitsForKeysThatAreKnown() throws Exception {
-    RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
+    RsaJsonWebKey key = key(0);
     simulate(
         (host, tokens, issuer) -> {
           String token = token(key, host.clock().wallMs() + Duration.ofDays(1).toMillis());
@@ -114,9 +126,9 @@ class TokensTest {
   @Test
   @Tag("slow")
   void aKeyThatIsNewIsFoundWithTheFirstLogin() throws Exception {
-    RsaJsonWebKey old = RsaJwkGenerator.generateJwk(2048);
+    RsaJsonWebKey old = key(0);
     old.setKeyId("old");
-    RsaJsonWebKey next = RsaJwkGenerator.generateJwk(2048);
+    RsaJsonWebKey next = key(1);
     next.setKeyId("new");
     simulate(
         (host, tokens, issuer) -> {
@@ -133,8 +145,8 @@ class TokensTest {
   @Test
   @Tag("slow")
   void aWithdrawnKeyEnds() throws Exception {
-    RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
-    RsaJsonWebKey other = RsaJwkGenerator.generateJwk(2048);
+    RsaJsonWebKey key = key(0);
+    RsaJsonWebKey other = key(1);
     simulate(
         (host, tokens, issuer) -> {
           String token = token(key, host.clock().wallMs() + Duration.ofDays(1).toMillis());
