@@ -26,7 +26,7 @@ record TestJobs(Project project, Options options, Path logs) {
 
   /// The texts by which a test class shows that it does more in the part `long`.
   private static final List<String> LONGER =
-      List.of("@Tag(\"long\")", "\"millrace.rounds\"", "SimulatedSeeds.check(", "Series.sample(");
+      List.of("@Tag(\"long\")", "\"millrace.rounds\"", "Series.count(", "Series.sample(");
 
   /// @param bytes the size of its source
   private record TestClass(BuiltModule module, String name, int bytes) {}

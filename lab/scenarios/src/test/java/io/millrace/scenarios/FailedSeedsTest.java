@@ -11,12 +11,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs the seeds that have once found a fault. `build/test` runs the newest, and `build/test long`
-/// all.
-@Tag("slow")
+/// Runs the seeds that have once found a fault.
+@Tag("long")
 final class FailedSeedsTest {
   static List<Arguments> seeds() throws IOException {
-    return Series.sample(Files.readAllLines(Simulations.FAILED_SEEDS).reversed(), 1).stream()
+    return Series.rotated(Files.readAllLines(Simulations.FAILED_SEEDS).reversed()).stream()
         .map(line -> line.split(" ", 2))
         .map(words -> Arguments.of(Simulations.valueOf(words[0]), Long.valueOf(words[1])))
         .toList();

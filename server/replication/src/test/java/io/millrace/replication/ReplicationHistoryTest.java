@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 final class ReplicationHistoryTest {
   private static final int SEEDS =
       Integer.getInteger(
-          "millrace.replication.seeds", 60 * Integer.getInteger("millrace.rounds", 1));
+          "millrace.replication.seeds", Integer.getInteger("millrace.rounds", 1) > 1 ? 600 : 30);
 
   private static final long FIRST = Long.getLong("millrace.replication.first", 1);
 

@@ -2,6 +2,7 @@ package io.millrace.scenarios.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 @Tag("slow")
 final class SimulatedGroupsTest {
-  private static final int SEEDS = 10;
+  private static final int SEEDS = Series.count(3, 100);
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)

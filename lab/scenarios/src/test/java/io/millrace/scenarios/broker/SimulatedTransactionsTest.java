@@ -2,6 +2,7 @@ package io.millrace.scenarios.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import io.millrace.workloads.ProductPipeline;
 import io.millrace.workloads.ProductPipeline.Flaw;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(300)
 @Tag("slow")
 final class SimulatedTransactionsTest {
-  private static final int SEEDS = 10;
+  private static final int SEEDS = Series.count(3, 100);
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)
@@ -34,7 +35,7 @@ final class SimulatedTransactionsTest {
   @EnumSource(value = Flaw.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void theBugsOfApplicationsAreFound(Flaw flaw) {
     boolean isFound = false;
-    for (long seed = 0; seed < SEEDS && !isFound; seed++) {
+    for (long seed = 0; seed < 100 && !isFound; seed++) {
       try {
         SimulatedTransactionsRun.run(seed, flaw);
       } catch (AssertionError e) {

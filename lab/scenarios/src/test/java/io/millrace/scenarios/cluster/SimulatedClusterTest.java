@@ -2,6 +2,7 @@ package io.millrace.scenarios.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 /// A cluster under faults: see [SimulatedClusterRun].
 @Tag("slow")
 class SimulatedClusterTest {
-  private static final int SEEDS = 4;
+  private static final int SEEDS = Series.count(2, 40);
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)

@@ -2,6 +2,7 @@ package io.millrace.scenarios.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /// A cluster with an object store under faults: see [SimulatedTieringRun].
 @Tag("slow")
 class SimulatedTieringTest {
-  private static final int SEEDS = 4;
+  private static final int SEEDS = Series.count(4, 40);
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)

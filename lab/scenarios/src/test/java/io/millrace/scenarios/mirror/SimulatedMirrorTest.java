@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ApiKey;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 class SimulatedMirrorTest {
   @Test
   void topicsChangeSitesUnderFaults() throws Exception {
-    SimulatedSeeds.check(MirrorRun.class, 2, MirrorRun::run);
+    SimulatedSeeds.check(MirrorRun.class, Series.count(1, 20), MirrorRun::run);
   }
 
   private static void assertFound(String anomaly, Tap bug) {

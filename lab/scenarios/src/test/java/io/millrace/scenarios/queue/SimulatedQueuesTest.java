@@ -1,5 +1,6 @@
 package io.millrace.scenarios.queue;
 
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedSeeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -8,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 /// A share group in a cluster under faults: see [SimulatedQueuesRun].
 @Tag("slow")
 class SimulatedQueuesTest {
-  private static final int SEEDS = 5;
+  private static final int SEEDS = Series.count(2, 50);
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("slow")
 class SwarmTest {
-  private static final int SEEDS = 5;
+  private static final int SEEDS = Series.count(3, 50);
 
   @Test
   @Timeout(SimulatedSeeds.LIMIT_SECONDS)

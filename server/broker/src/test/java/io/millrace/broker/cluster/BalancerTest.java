@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.GrowingCluster;
 import io.millrace.broker.fixture.InProcessBroker;
+import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
 import io.millrace.cluster.membership.InSyncCheck;
 import io.millrace.host.Net;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /// The balancer and the broker modes in a simulated cluster.
 final class BalancerTest {
-  private static final int SEEDS = 3 * Integer.getInteger("millrace.rounds", 1);
+  private static final int SEEDS = Series.count(1, 30);
   private static final Duration A_WHILE = Duration.ofSeconds(15);
   private static final TopicPartition FIRST = new TopicPartition("a", 0);
 

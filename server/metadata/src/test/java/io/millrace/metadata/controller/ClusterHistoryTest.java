@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /// committed records.
 @Tag("slow")
 class ClusterHistoryTest {
-  private static final int SEEDS = 80;
+  private static final int SEEDS = 30 * Integer.getInteger("millrace.rounds", 1);
   private static final int STEPS = 250;
   private static final int BROKERS = 5;
 

@@ -83,7 +83,7 @@ final class JournalTest {
   private boolean isLarge;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, 4L * Integer.getInteger("millrace.rounds", 1));
+    return LongStream.rangeClosed(1, Integer.getInteger("millrace.rounds", 1) > 1 ? 40 : 2);
   }
 
   @ParameterizedTest

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class ClassicHistoryTest {
   private static final int STEPS = 400;
-  private static final int SEEDS = 30;
+  private static final int SEEDS = 10 * Integer.getInteger("millrace.rounds", 1);
   private static final int CLIENTS = 6;
   private static final int PARTITIONS = 4;
 
