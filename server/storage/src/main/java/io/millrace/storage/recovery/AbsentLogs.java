@@ -31,8 +31,8 @@ record AbsentLogs(
   private static final List<String> SUFFIXES =
       List.of(LogNames.DELETED_DIRECTORY, LogNames.TRASH_DIRECTORY);
 
-  /// Returns the logs that are nowhere. Throws a [LogDirectoryException] if one was moved to a
-  /// sibling, where it would continue without its last records.
+  /// Returns the logs that are nowhere. Throws a [LogDirectoryException] if one was or may have
+  /// been moved to a sibling, where it would continue without its last records.
   ///
   /// @param entries the last entry of each log that has valid ones
   List<String> find(SortedMap<String, JournalFile.LastEntry> entries) throws IOException {
@@ -103,7 +103,12 @@ record AbsentLogs(
           return true;
         }
       } catch (IOException e) {
-        continue; // That directory is reported as offline, and this journal is kept.
+        if (wasRenamed) {
+          continue;
+        }
+        throw new LogDirectoryException(
+            "%s is missing in %s, whose journal has its last records. It may have been moved to %s, which cannot be read (%s). Repair that disk. To start without these records, remove it from log.dirs"
+                .formatted(partition, directory, sibling, e.getMessage()));
       }
       throw new LogDirectoryException(
           "%s was moved to %s after an unclean stop, but its last records are in the journal of %s. Move it back, start the node and stop it cleanly. Then it can be moved"

@@ -260,6 +260,24 @@ final class UncleanDiskTest {
   }
 
   @Test
+  void aLogThatMayBeOnAnUnreadableDiskStopsTheStart() {
+    run(() -> open().close());
+    live((_, log) -> append(log, BATCHES));
+    Path moved = SECOND.resolve(Fixture.PARTITION.toString());
+    host.disk().move(LOG, moved);
+
+    host.disk().faults().fail(DiskFaults.Operation.READ, SECOND);
+    run(
+        () ->
+            assertThatThrownBy(this::open)
+                .hasMessageContaining("may have been moved to /second, which cannot be read"));
+
+    host.disk().faults().heal();
+    host.disk().move(moved, LOG);
+    live((_, log) -> checkWhole(log));
+  }
+
+  @Test
   void theJournalOfALogThatIsNowhereIsKept() {
     live((_, log) -> append(log, BATCHES));
     host.disk().move(LOG, Path.of("/elsewhere"));
