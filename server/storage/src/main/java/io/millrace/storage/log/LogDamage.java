@@ -154,8 +154,10 @@ public final class LogDamage {
   /// Returns the offset at which a log continues that has yet to skip to `offset`. Its lost end may
   /// have had that skip already, and records after it.
   long afterLostSkipTo(long offset, TopicPartition partition) throws IOException {
-    if (isEndGuessed) {
-      OffsetRange lost = new OffsetRange(offset, offset + LogRecovery.MAX_SINCE_CHECKPOINT);
+    OffsetRange lost = new OffsetRange(offset, offset + LogRecovery.MAX_SINCE_CHECKPOINT);
+    List<OffsetRange> listed = lostOffsets();
+    if ((isEndGuessed || listed.stream().anyMatch(this::isGuessedEnd))
+        && !LostOffsets.without(List.of(lost), listed).isEmpty()) {
       noteLost(List.of(lost));
       isEndGuessed = false;
       LOG.warn(
@@ -167,6 +169,12 @@ public final class LogDamage {
         .filter(range -> range.from() <= offset)
         .mapToLong(OffsetRange::to)
         .reduce(offset, Math::max);
+  }
+
+  /// A log that has lost all its segments, or has led since its loss, ends after the guess already.
+  private boolean isGuessedEnd(OffsetRange lost) {
+    return lost.to() >= log.endOffset()
+        && lost.to() - lost.from() >= LogRecovery.MAX_SINCE_CHECKPOINT;
   }
 
   /// Lists the offsets that a new leader skips after a lost end. Recovery has not listed those of

@@ -28,6 +28,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Any file of a directory is removed, truncated, changed or emptied while the node is down: no
 /// offset is reused, and exactly the readable records are served.
@@ -177,8 +179,10 @@ final class LostFilesTest {
   }
 
   /// The last checkpoint is from before the skip, so the usual margin does not reach beyond it.
-  @Test
-  void offsetsAfterALostSkipAreNotAssignedAgain(@TempDir Path before, @TempDir Path after)
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+  void offsetsAfterALostSkipAreNotAssignedAgain(
+      boolean losesAll, boolean leadsFirst, @TempDir Path before, @TempDir Path after)
       throws IOException {
     long skipped = 1_000_000_000;
     try (LogDirectory directory = Fixture.open(before)) {
@@ -189,7 +193,17 @@ final class LostFilesTest {
       log.flush();
       directory.checkpoint();
       Fixture.copy(before, after);
-      Files.delete(Fixture.logFile(after, log.view().segments().active().baseOffset()));
+      long last = log.view().segments().active().baseOffset();
+      for (long base = losesAll ? 0 : last; base <= last; base++) {
+        Files.deleteIfExists(Fixture.logFile(after, base));
+      }
+    }
+    if (leadsFirst) {
+      try (LogDirectory directory = Fixture.open(after)) {
+        PartitionLog log = Fixture.openLog(directory, CONFIG);
+        log.damage().accept();
+        log.beginLeading(0, false);
+      }
     }
     // The second start no longer sees the damage.
     for (int start = 1; start <= 2; start++) {
