@@ -86,7 +86,7 @@ record TestRecord(
     byte[] text = new byte[length];
     random.nextBytes(text);
     for (int i = 0; i < length; i++) {
-      text[i] = (byte) ('0' + ((text[i] & 0xff) * letters >> 8));
+      text[i] = (byte) ('0' + (((text[i] & 0xff) * letters) >> 8));
     }
     return new String(text, UTF_8);
   }
