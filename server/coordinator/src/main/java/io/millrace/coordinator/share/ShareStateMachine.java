@@ -1,5 +1,6 @@
 package io.millrace.coordinator.share;
 
+import io.millrace.coordinator.Decision;
 import io.millrace.coordinator.HeapSizes;
 import io.millrace.coordinator.Machine;
 import io.millrace.coordinator.MachineFactory;
@@ -13,6 +14,7 @@ import io.millrace.coordinator.share.record.ShareSnapshotValue;
 import io.millrace.coordinator.share.record.ShareUpdateKey;
 import io.millrace.coordinator.share.record.ShareUpdateValue;
 import io.millrace.metadata.CommittedMetadata;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.MessageReader;
 import io.millrace.protocol.message.ErrorCode;
@@ -178,6 +180,21 @@ public final class ShareStateMachine implements Machine {
 
   @Override
   public void begin(Now now) {}
+
+  /// Drops the state of purged topics at once. [Pruning] would do it minutes later, but a mirror
+  /// may copy the topic again meanwhile, with the same id.
+  @Override
+  public Decision<?> onMetadata(ImageDelta delta, Now now) {
+    if (!delta.changesTrash()) {
+      return Decision.none();
+    }
+    return Decision.write(
+            entries.keySet().stream()
+                .filter(key -> key.isKeptIn(delta.before()) && !key.isKeptIn(delta.after()))
+                .map(StateRecords::tombstone)
+                .toList())
+        .cutAnywhere();
+  }
 
   @Override
   public long heapBytes() {

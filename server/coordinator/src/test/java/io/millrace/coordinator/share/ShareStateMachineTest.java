@@ -9,6 +9,8 @@ import io.millrace.coordinator.group.consumer.ConsumerShard;
 import io.millrace.coordinator.share.ShareStateCommand.Initialize;
 import io.millrace.coordinator.share.ShareStateCommand.Read;
 import io.millrace.coordinator.share.ShareStateCommand.Write;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.protocol.ExpectedOffset;
 import io.millrace.protocol.MessageReader;
 import io.millrace.protocol.message.ErrorCode;
@@ -116,6 +118,21 @@ final class ShareStateMachineTest {
     assertThat(read(1).marks()).isEqualTo(new StateMarks(7, 9));
     shard.ask(new Initialize(key, 1, 0));
     assertThat(read(1).marks()).isEqualTo(StateMarks.NONE);
+  }
+
+  @Test
+  void theStateOfAPurgedTopicEndsAtOnce() {
+    shard.ask(new Initialize(key, 0, 7));
+    ClusterImage before = cluster.image();
+    cluster.createTopic("other", 1);
+    cluster.deleteTopic("other");
+    shard.onMetadata(ImageDelta.between(before, cluster.image()));
+    assertThat(shard.machine().hardState()).containsOnlyKeys(key);
+
+    cluster.deleteTopic("t");
+    shard.onMetadata(ImageDelta.between(before, cluster.image()));
+    shard.reload();
+    assertThat(shard.machine().hardState()).isEmpty();
   }
 
   @Test
