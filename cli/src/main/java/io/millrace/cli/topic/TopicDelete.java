@@ -83,7 +83,7 @@ public final class TopicDelete extends ClientCommand {
   /// The cluster decides when it deletes, and a broker of an earlier version gives no reason.
   private void warnIfNotKept(Topics topics, List<TopicView> deleted, Optional<String> finality) {
     Set<Uuid> kept =
-        topics.listDeleted().stream().map(DeletedTopic::id).collect(Collectors.toSet());
+        topics.listLatestDeleted().stream().map(DeletedTopic::id).collect(Collectors.toSet());
     List<String> lost =
         deleted.stream().filter(topic -> !kept.contains(topic.id())).map(TopicView::name).toList();
     if (!lost.isEmpty()) {
@@ -112,7 +112,7 @@ public final class TopicDelete extends ClientCommand {
   }
 
   private int purge(Client client, PrintWriter out) {
-    List<DeletedTopic> trash = client.admin().topics().listDeleted();
+    List<DeletedTopic> trash = client.admin().topics().listLatestDeleted();
     Set<String> live = new LinkedHashSet<>();
     Set<DeletedTopic> deleted = new LinkedHashSet<>();
     for (String name : names) {

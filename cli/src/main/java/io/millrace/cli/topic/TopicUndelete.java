@@ -43,7 +43,7 @@ public final class TopicUndelete extends ClientCommand {
 
   /// The deleted topic with this name and id.
   static DeletedTopic find(Client client, String name, String id) {
-    return client.admin().topics().listDeleted().stream()
+    return client.admin().topics().listLatestDeleted().stream()
         .filter(topic -> topic.name().equals(name) && topic.id().toString().equals(id))
         .findFirst()
         .orElseThrow(

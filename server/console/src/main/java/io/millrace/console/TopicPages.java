@@ -76,7 +76,7 @@ final class TopicPages {
   static void undelete(Client client, Parameters given) {
     String id = given.text("id");
     DeletedTopic topic =
-        client.admin().topics().listDeleted().stream()
+        client.admin().topics().listLatestDeleted().stream()
             .filter(each -> each.id().toString().equals(id))
             .findFirst()
             .orElseThrow(

@@ -38,7 +38,7 @@ record ListDeletedTopicsHandler(
   public Reply handle(ListDeletedTopicsRequest request, RequestContext context)
       throws InterruptedException {
     // A client undeletes or purges what it finds under a name, so that list must be complete.
-    if (request.name() == null || request.name().isEmpty()) {
+    if (!request.needsLatest() && (request.name() == null || request.name().isEmpty())) {
       latest.await();
     } else if (!latest.await(CATCH_UP_TIMEOUT)) {
       return new Reply.Now(failure(ErrorCode.REQUEST_TIMED_OUT, context.version()).orElseThrow());

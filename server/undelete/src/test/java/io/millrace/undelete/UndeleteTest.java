@@ -175,8 +175,8 @@ final class UndeleteTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aBrokerWithStaleMetadataDoesNotHideADeletedTopic(boolean purges) {
+  @ValueSource(strings = {"purge", "purge all", "undelete"})
+  void aBrokerWithStaleMetadataDoesNotHideADeletedTopic(String action) {
     try (ClusterFixture scenario = new ClusterFixture(3)) {
       scenario.cluster.quorum().calmDown();
       run(scenario, (client, _) -> fill(client, "a", 3, "1"));
@@ -197,15 +197,16 @@ final class UndeleteTest {
       run(
           scenario,
           (_, topics) -> {
-            if (purges) {
-              topics.purge("a");
-            } else {
-              topics.undelete("a");
+            switch (action) {
+              case "purge" -> topics.purge("a");
+              case "undelete" -> topics.undelete("a");
+              default -> topics.listLatestDeleted().forEach(topics::purge);
             }
           },
           only(scenario.cluster.node(stale), ApiKey.LIST_DELETED_TOPICS));
       assertThat(scenario.cluster.image().topics().trash().topics()).isEmpty();
-      assertThat(scenario.cluster.image().topic("a").isEmpty()).isEqualTo(purges);
+      assertThat(scenario.cluster.image().topic("a").isPresent())
+          .isEqualTo(action.equals("undelete"));
     }
   }
 

@@ -170,6 +170,12 @@ public final class Topics {
     return trash.list(null);
   }
 
+  /// Like [#listDeleted], for code that acts on the list. It includes every deletion so far, so it
+  /// fails while the cluster has no controller.
+  public List<DeletedTopic> listLatestDeleted() {
+    return trash.listLatest();
+  }
+
   /// Brings back a deleted topic with its records, its settings and the offsets of its groups. It
   /// is refused if several deleted topics have this name, or if the name is in use.
   public void undelete(String topic) {

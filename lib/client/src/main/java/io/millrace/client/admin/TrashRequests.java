@@ -32,10 +32,18 @@ record TrashRequests(Cluster cluster) {
   ///
   /// @param name null for all
   List<DeletedTopic> list(@Nullable String name) {
+    return list(ListDeletedTopicsRequest.builder().name(name).build());
+  }
+
+  List<DeletedTopic> listLatest() {
+    return list(ListDeletedTopicsRequest.builder().needsLatest(true).build());
+  }
+
+  private List<DeletedTopic> list(ListDeletedTopicsRequest request) {
     if (!isSupported()) {
       return List.of();
     }
-    return ask(name).topics().stream()
+    return ask(request).topics().stream()
         .map(
             topic ->
                 new DeletedTopic(
@@ -49,18 +57,18 @@ record TrashRequests(Cluster cluster) {
 
   Optional<String> whyNothingIsKept() {
     // No topic has an empty name.
-    return isSupported() ? Optional.ofNullable(ask("").notKeptReason()) : Optional.of(UNSUPPORTED);
+    return isSupported()
+        ? Optional.ofNullable(
+            ask(ListDeletedTopicsRequest.builder().name("").build()).notKeptReason())
+        : Optional.of(UNSUPPORTED);
   }
 
-  private ListDeletedTopicsResponse ask(@Nullable String name) {
+  private ListDeletedTopicsResponse ask(ListDeletedTopicsRequest request) {
     String what = "listing deleted topics";
     ListDeletedTopicsResponse response =
         cluster.atAny(
             what,
-            VersionedRequest.of(
-                ApiKey.LIST_DELETED_TOPICS,
-                0,
-                ListDeletedTopicsRequest.builder().name(name).build()),
+            VersionedRequest.of(ApiKey.LIST_DELETED_TOPICS, 0, request),
             ListDeletedTopicsResponse.class,
             answer -> ErrorCode.forCode(answer.errorCode()));
     ClientException.Refused.ensureDone(what, response.errorCode(), response.errorMessage());

@@ -528,7 +528,7 @@ public final class ClusterOperations {
 
   /// The topics that can be undeleted; none in a cluster without undelete.
   public List<DeletedTopic> deletedTopics() {
-    return new Topics(cluster).listDeleted();
+    return new Topics(cluster).listLatestDeleted();
   }
 
   private ApiMessage sendOwn(ApiKey api, ApiMessage request) throws IOException {
