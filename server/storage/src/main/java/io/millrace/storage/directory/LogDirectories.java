@@ -359,7 +359,8 @@ public final class LogDirectories implements Closeable {
   ///   it by hand. The replica is in that directory. So it is if `assigned` has only the empty log
   ///   that was created while that directory was left out.
   /// - C: `assigned` is not online, and some directory is offline. The replica is offline, even if
-  ///   another directory has a log of the partition.
+  ///   another directory has a log of the partition. So it is if `assigned` has lost the log while
+  ///   some directory is offline: an operator may have moved it there.
   /// - D: `assigned` is not online, although all directories are: its disk was replaced or removed.
   ///   If an operator moved the log by hand, the replica is there. Otherwise it is re-created in
   ///   the directory with the fewest logs among those with free space.
@@ -411,6 +412,13 @@ public final class LogDirectories implements Closeable {
       if (home.futures().isLeft(partition)
           || home.futures().cancelled().isLeft(topicId, partition)) {
         return new Home.Elsewhere(ABSENT); // E
+      }
+      if (!areAllOnline && home.hadRecords(partition, topicId)) {
+        LOG.error(
+            "{} is missing in {}, and may have been moved to a log directory that is offline. It stays offline until that is repaired, or removed from log.dirs",
+            partition,
+            home.path());
+        return new Home.Elsewhere(ABSENT); // C
       }
       chosen.remove(partition);
       return new Home.Here(home); // A

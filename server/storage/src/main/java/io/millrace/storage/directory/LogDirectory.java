@@ -535,6 +535,12 @@ public final class LogDirectory implements Closeable {
     return logs.containsKey(partition) || disk.exists(path.resolve(partition.toString()));
   }
 
+  /// Whether the last checkpoint knows records of a log.
+  boolean hadRecords(TopicPartition partition, Uuid topicId) {
+    CheckpointedLog known = checkpoints.state(partition);
+    return known != null && known.topicId().equals(topicId) && known.offsets().end() > 0;
+  }
+
   /// Like [#has], for a log that the metadata assign to another directory. That replica must not
   /// depend on this disk: an error fails this directory, and a hung disk is not asked.
   boolean hasUnassigned(TopicPartition partition) throws IOException {

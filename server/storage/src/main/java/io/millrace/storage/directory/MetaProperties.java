@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /// The identity of a log directory: its file `meta.properties`, in Kafka's format (version 1).
 public record MetaProperties(int nodeId, String clusterId, Uuid directoryId) {
-  public static final String FILE = "meta.properties";
+  public static final String FILE = LogNames.IDENTITY_FILE;
 
   /// Reads the file. A new directory gets an identity, which is still to be written. Rejects a
   /// mismatching file, with advice for the operator, and never changes it: a wrong identity would

@@ -49,6 +49,10 @@ public final class LogNames {
   public static final String CLEANED = ".cleaned";
   public static final String TEMPORARY = ".tmp";
   public static final String LEADER_EPOCHS = "leader-epoch-checkpoint";
+
+  /// Has the ids of a log directory. A mount point without its disk lacks it.
+  public static final String IDENTITY_FILE = "meta.properties";
+
   static final String PARTITION_METADATA = "partition.metadata";
   public static final String DELETED_DIRECTORY = "-delete";
   public static final String STRAY_DIRECTORY = "-stray";

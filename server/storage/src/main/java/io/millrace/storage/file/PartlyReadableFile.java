@@ -13,7 +13,6 @@ import org.slf4j.LoggerFactory;
 public final class PartlyReadableFile implements Disk.File {
   private static final Logger LOG = LoggerFactory.getLogger(PartlyReadableFile.class);
   private static final int BLOCK_BYTES = Disk.DIRECT_BLOCK_BYTES;
-  private static final String IDENTITY_FILE = "meta.properties";
   private static final int CHUNK_BYTES = 256 << 10;
 
   /// A disk may take seconds for each failing read.
@@ -113,7 +112,7 @@ public final class PartlyReadableFile implements Disk.File {
   /// Reads another file of the log directory, to tell a bad sector from a disk that is away.
   private boolean isDiskReadable() throws IOException {
     for (Path folder = path.getParent(); folder != null; folder = folder.getParent()) {
-      Path identity = folder.resolve(IDENTITY_FILE);
+      Path identity = folder.resolve(LogNames.IDENTITY_FILE);
       if (disk.exists(identity)) {
         try (Disk.File other = disk.openUncached(identity)) {
           return tryFill(other, ByteBuffer.allocate(1), 0);

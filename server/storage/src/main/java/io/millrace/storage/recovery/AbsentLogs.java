@@ -96,6 +96,9 @@ record AbsentLogs(
     for (Path sibling : siblings) {
       try {
         if (!disk.exists(sibling.resolve(partition.toString()))) {
+          if (!disk.exists(sibling.resolve(LogNames.IDENTITY_FILE))) {
+            throw new IOException("it has no " + LogNames.IDENTITY_FILE + ", and may be unmounted");
+          }
           continue;
         }
         if ((wasRenamed || isCheckpointedIn(sibling, partition))
@@ -107,7 +110,7 @@ record AbsentLogs(
           continue;
         }
         throw new LogDirectoryException(
-            "%s is missing in %s, whose journal has its last records. It may have been moved to %s, which cannot be read (%s). Repair that disk. To start without these records, remove it from log.dirs"
+            "%s is missing in %s, whose journal has its last records. It may have been moved to %s, which cannot be read (%s). Mount or repair that disk. To start without these records, remove it from log.dirs"
                 .formatted(partition, directory, sibling, e.getMessage()));
       }
       throw new LogDirectoryException(

@@ -259,26 +259,55 @@ final class UncleanDiskTest {
                     .openLog(Fixture.PARTITION, id, Fixture.CONFIG)));
   }
 
-  @Test
-  void aLogThatMayBeOnAnUnreadableDiskStopsTheStart() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLogThatMayBeOnAnUnreadableDiskStopsTheStart(boolean isUnmounted) {
     run(() -> open().close());
     live((_, log) -> append(log, BATCHES));
     Path moved = SECOND.resolve(Fixture.PARTITION.toString());
     host.disk().move(LOG, moved);
 
-    host.disk().faults().fail(DiskFaults.Operation.READ, SECOND);
+    if (isUnmounted) {
+      host.disk().move(SECOND, Path.of("/away"));
+    } else {
+      host.disk().faults().fail(DiskFaults.Operation.READ, SECOND);
+    }
     run(
         () ->
             assertThatThrownBy(this::open)
                 .hasMessageContaining("may have been moved to /second, which cannot be read"));
 
     host.disk().faults().heal();
-    host.disk().move(moved, LOG);
+    host.disk().move(isUnmounted ? Path.of("/away", Fixture.PARTITION.toString()) : moved, LOG);
     live((_, log) -> checkWhole(log));
   }
 
   @Test
+  void afterACleanStopItIsNotCreatedAgain() {
+    Uuid id = new Uuid(5, 5);
+    run(
+        () -> {
+          try (LogDirectories all = open()) {
+            append(all.metadata().openLog(Fixture.PARTITION, id, Fixture.CONFIG), BATCHES);
+          }
+        });
+    host.disk().move(LOG, SECOND.resolve(Fixture.PARTITION.toString()));
+    host.disk().faults().fail(DiskFaults.Operation.READ, SECOND);
+
+    run(
+        () -> {
+          LogDirectories all = open();
+          Uuid first = all.metadata().directoryId();
+          assertThat(all.homeOf(Fixture.PARTITION, id, first))
+              .isEqualTo(new LogDirectories.Home.Elsewhere(LogDirectories.ABSENT));
+          assertThat(all.homeOf(Fixture.PARTITION, new Uuid(6, 6), first))
+              .isInstanceOf(LogDirectories.Home.Here.class);
+        });
+  }
+
+  @Test
   void theJournalOfALogThatIsNowhereIsKept() {
+    run(() -> open().close());
     live((_, log) -> append(log, BATCHES));
     host.disk().move(LOG, Path.of("/elsewhere"));
 
@@ -288,6 +317,7 @@ final class UncleanDiskTest {
 
   @Test
   void anInterruptedStartKeepsThatJournalToo() {
+    run(() -> open().close());
     live((_, log) -> append(log, BATCHES));
     host.disk().move(LOG, Path.of("/elsewhere"));
     Path directory = Objects.requireNonNull(LOG.getParent());
