@@ -133,9 +133,26 @@ public final class GroupAudit {
         (position, offset) ->
             checkKept(position, offset, offsets.getOrDefault(position, -1L), _ -> true));
     offsets.forEach(this::checkOrigin);
-    audited.put(ledger.nanos(), offsets);
+    audited.put(ledger.nanos(), withDeleted(offsets, before, next));
     notes = RestoreNotes.NONE;
     recent = next;
+  }
+
+  /// Adds the offsets of deleted topics, which clients do not see until an undelete. The notes of a
+  /// restore, which may have reset them, do not last that long.
+  private Map<Position, Long> withDeleted(
+      Map<Position, Long> offsets, Map<Position, Long> before, Span next) {
+    Map<Position, Long> all = new LinkedHashMap<>(offsets);
+    before.forEach(
+        (position, offset) -> {
+          if (ledger.topic(position.topicId).deletedNanos != Entry.NEVER
+              && notes.equals(RestoreNotes.NONE)) {
+            all.putIfAbsent(position, offset);
+            // The deletion writes the offset again.
+            commits.add(new Commit(position, -1, recent.until(next.from())));
+          }
+        });
+    return all;
   }
 
   /// Runs at an audit, because a loss may be reported after the delivery that it explains.

@@ -177,7 +177,8 @@ public final class Ledger {
   /// Notes the acknowledgement of a record, or of its transaction.
   public void acknowledge(Entry entry, Receipt receipt) {
     locate(entry, receipt);
-    if (isInItsTopic(entry)) {
+    // A transaction that was open at a deletion ends in that topic too, once it is undeleted.
+    if (isInItsTopic(entry) || (entry.isTransactional && entry.offset >= 0)) {
       entry.dueNanos = nanos();
     }
   }
@@ -228,7 +229,10 @@ public final class Ledger {
         Checks.require(topic.mayBeDeleted, () -> "topic " + topic + " has vanished");
         topic.deletedNanos = nanos.getAsLong();
       }
-      topic.mayBePurged |= !image.topics().isKept(topic.id);
+      if (!topic.mayBePurged && !image.topics().isKept(topic.id)) {
+        topic.mayBePurged = true;
+        topic.wasPurgedUnasked = true;
+      }
     }
     applySettings(site);
   }

@@ -77,8 +77,8 @@ public final class TopicAudit {
     for (Entry seen : present) {
       seen.gap = null;
       for (Entry each : seen.isAborted ? List.<Entry>of() : seen.together) {
-        if (each == seen
-            || (each.topic != null && !each.topic.mayBeDeleted && !topic.mayHaveLostMarker(seen))) {
+        boolean isKept = each.topic != null && (!each.topic.mayBeDeleted || each.offset >= 0);
+        if (each == seen || (isKept && !topic.mayHaveLostMarker(seen))) {
           each.dueNanos = Math.min(each.dueNanos, ledger.nanos());
         }
       }

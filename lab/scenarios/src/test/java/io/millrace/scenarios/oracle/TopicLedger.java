@@ -45,6 +45,9 @@ public final class TopicLedger {
   /// Whether a purge was tried, or it has left the trash.
   public boolean mayBePurged;
 
+  /// Whether it has left the trash, or never entered it, although no operator tried to purge it.
+  public boolean wasPurgedUnasked;
+
   /// Whether an operator has tried to undelete it.
   public boolean mayBeUndeleted;
 

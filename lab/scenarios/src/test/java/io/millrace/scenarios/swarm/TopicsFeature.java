@@ -6,6 +6,7 @@ import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.scenarios.oracle.Checks;
 import io.millrace.scenarios.oracle.TopicKind;
 import io.millrace.scenarios.oracle.TopicLedger;
 import java.time.Duration;
@@ -14,13 +15,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 
 /// An operator's work with topics and their settings.
 final class TopicsFeature implements Feature {
+  /// What may cost a partition of a deleted topic its last complete copy, as noted in the diary.
+  private static final Pattern COSTS_COPIES =
+      Pattern.compile(" byte \\d+ of /|DISK_GOES_BACK| move | drain |restored|put back");
+
+  private static final Pattern FILLS_DISKS = Pattern.compile("DISK_FULL|fill all disks");
 
   private final World world;
   private final Dice dice;
   private int renames;
+  private boolean mayKeepNothing;
 
   TopicsFeature(World world, Dice dice) {
     this.world = world;
@@ -31,6 +39,7 @@ final class TopicsFeature implements Feature {
   public void configure(Map<String, String> broker) {
     if (dice.percent(15)) {
       broker.put("deleted.topic.retention.ms", "0");
+      mayKeepNothing = true;
     }
   }
 
@@ -188,11 +197,25 @@ final class TopicsFeature implements Feature {
     }
   }
 
+  /// A run is far shorter than the time that the trash keeps a topic.
+  @Override
+  public void audit() {
+    for (TopicLedger topic : world.ledger().topics()) {
+      Checks.require(
+          !topic.wasPurgedUnasked || mayKeepNothing || world.hasNoted(FILLS_DISKS),
+          () -> "topic " + topic + " was purged without a cause");
+    }
+  }
+
   /// The docs allow a refusal after damage, and after all replicas have moved away.
   private void undeleteIfWhole(Client client, DeletedTopic topic) {
     try {
       undelete(client, topic);
     } catch (ClientException.Refused e) {
+      boolean hasCause =
+          world.ledger().topic(topic.id()).mayBePurged
+              || (e.getMessage().contains("Partition") && world.hasNoted(COSTS_COPIES));
+      Checks.require(hasCause, () -> "an undelete was refused without a cause: " + e.getMessage());
       world.note("refused: " + e.getMessage());
     }
   }

@@ -32,6 +32,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -317,6 +318,10 @@ final class World {
     if (SimulatedLog.IS_PRINTED) {
       System.out.println(line);
     }
+  }
+
+  boolean hasNoted(Pattern event) {
+    return diary.stream().anyMatch(line -> event.matcher(line).find());
   }
 
   List<String> diary() {
