@@ -35,16 +35,18 @@ public final class Runner {
       List<Outcome> outcomes =
           Scheduler.run(jobs, parallelism(options), options.limit(), report::print);
       boolean hasPassed = outcomes.stream().noneMatch(Outcome::hasFailed);
+      boolean haveAllEnded =
+          outcomes.size() == jobs.size()
+              && outcomes.stream().allMatch(each -> each.exitCode().isPresent());
       if (hasPassed
           && needsTests(options)
-          && outcomes.size() == jobs.size()
-          && outcomes.stream()
-              .allMatch(each -> each.exitCode().isPresent() && Report.tests(each) == 0)) {
+          && haveAllEnded
+          && outcomes.stream().allMatch(each -> Report.tests(each) == 0)) {
         throw new UsageException(
             "no test of the part '%s' is selected. A test with a tag runs in the part of that name, as in 'build/test interop -Dtest=FailoverTest'"
                 .formatted(options.part()));
       }
-      if (hasPassed && needsTests(options) && options.limit().isEmpty()) {
+      if (hasPassed && needsTests(options) && haveAllEnded) {
         requireNamedTests(options, outcomes);
       }
       if (hasPassed
