@@ -214,7 +214,7 @@ final class TopicsFeature implements Feature {
     } catch (ClientException.Refused e) {
       boolean hasCause =
           world.ledger().topic(topic.id()).mayBePurged
-              || (e.getMessage().contains("Partition") && world.hasNoted(COSTS_COPIES));
+              || (e.toString().contains("Partition") && world.hasNoted(COSTS_COPIES));
       Checks.require(hasCause, () -> "an undelete was refused without a cause: " + e.getMessage());
       world.note("refused: " + e.getMessage());
     }
