@@ -17,7 +17,10 @@ final class JdkTasks implements Tasks {
   private static final int MAX_BULK_THREADS = 128;
   private static final int SMALL_BYTES = 16 << 10;
   private static final int MEDIUM_BYTES = 128 << 10;
-  private static final long GIVE_WAY_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+
+  /// The most that a huge computation takes outside the heap: the largest window of zstd.
+  private static final int HUGE_BYTES = 128 << 20;
+
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -40,7 +43,13 @@ final class JdkTasks implements Tasks {
     static final Lane MEDIUM = forProcessors(false);
     static final Lane LARGE = forProcessors(true);
     static final Lane HUGE =
-        new JdkGate(Runtime.getRuntime().availableProcessors(), false, forProcessors(true));
+        new JdkGate(
+            Math.clamp(
+                Runtime.getRuntime().maxMemory() / (2L * HUGE_BYTES),
+                1,
+                Runtime.getRuntime().availableProcessors()),
+            false,
+            forProcessors(true));
 
     private static Lane forProcessors(boolean isAlwaysSlow) {
       return new JdkLane(
@@ -123,11 +132,10 @@ final class JdkTasks implements Tasks {
     Carriers.setExtra(2 * count);
   }
 
-  /// Sleeps, because threads that yield can keep a carrier among themselves.
   @Override
   public void giveWay() {
     if (Thread.currentThread().isVirtual()) {
-      LockSupport.parkNanos(GIVE_WAY_NANOS);
+      Turnstile.pass();
     }
   }
 
