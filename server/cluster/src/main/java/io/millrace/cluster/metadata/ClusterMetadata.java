@@ -1,6 +1,5 @@
 package io.millrace.cluster.metadata;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
@@ -25,8 +24,8 @@ public final class ClusterMetadata implements CommittedMetadata, ImageListener {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
-  @GuardedBy("lock")
-  private ClusterImage inForce = ClusterImage.EMPTY;
+  /// Written under the lock. Heartbeats read it without, since clients queue for the lock.
+  private volatile ClusterImage inForce = ClusterImage.EMPTY;
 
   public ClusterMetadata(CommittedMetadata source, Clock clock) {
     this.source = source;
@@ -40,12 +39,7 @@ public final class ClusterMetadata implements CommittedMetadata, ImageListener {
 
   /// The newest image that all parts of this node have applied.
   public ClusterImage inForce() {
-    lock.lock();
-    try {
-      return inForce;
-    } finally {
-      lock.unlock();
-    }
+    return inForce;
   }
 
   /// Waits until the image in force passes a test. Returns false if it does not by the deadline.

@@ -1,13 +1,13 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.host.Clock;
+import io.millrace.host.StopSignal;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.record.MetadataRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The commands that are decided but not yet completed, in order. They are queued, then appended to
@@ -16,7 +16,7 @@ final class PendingCommands {
   /// An append takes no further command once it has this many records.
   private static final int MAX_RECORDS_PER_APPEND = 20_000;
 
-  private final ReentrantLock lock;
+  private final Clock clock;
   private final ArrayDeque<Pending> queue = new ArrayDeque<>();
 
   /// Commands whose records are appended, but not yet committed.
@@ -27,23 +27,26 @@ final class PendingCommands {
   /// The number of commands at the head of the queue that are appended one by one.
   private int singles;
 
-  /// @param lock guards the commands; their tasks wait on its conditions
-  PendingCommands(ReentrantLock lock) {
-    this.lock = lock;
+  PendingCommands(Clock clock) {
+    this.clock = clock;
   }
 
   /// A command that is decided but not yet completed.
   static final class Pending {
     final List<MetadataRecord> records;
     final int epoch;
-    final Condition done;
-    boolean isDone;
+
+    /// Not a condition of the lock: each woken client would queue for that, ahead of heartbeats,
+    /// and may have to wait for a carrier then.
+    final StopSignal done;
+
+    /// Set before the signal.
     @Nullable CommandFailedException failure;
 
     /// The offset of the last record that must be committed; known once it is appended.
     private long offset = -1;
 
-    private Pending(List<MetadataRecord> records, int epoch, Condition done) {
+    private Pending(List<MetadataRecord> records, int epoch, StopSignal done) {
       this.records = records;
       this.epoch = epoch;
       this.done = done;
@@ -60,7 +63,7 @@ final class PendingCommands {
   }
 
   Pending queue(List<MetadataRecord> records, int epoch) {
-    Pending pending = new Pending(records, epoch, lock.newCondition());
+    Pending pending = new Pending(records, epoch, new StopSignal(clock));
     queue.add(pending);
     count++;
     return pending;
@@ -126,9 +129,8 @@ final class PendingCommands {
 
   /// Completes a command that is no longer in any queue.
   void complete(Pending pending, @Nullable CommandFailedException failure) {
-    pending.isDone = true;
     pending.failure = failure;
-    pending.done.signalAll();
+    pending.done.give();
     count--;
   }
 

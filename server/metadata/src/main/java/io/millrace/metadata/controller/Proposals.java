@@ -50,7 +50,7 @@ final class Proposals {
   private final Condition queued = lock.newCondition();
 
   @GuardedBy("lock")
-  private final PendingCommands commands = new PendingCommands(lock);
+  private final PendingCommands commands;
 
   @GuardedBy("lock")
   private ClusterImage speculative = ClusterImage.EMPTY;
@@ -64,6 +64,7 @@ final class Proposals {
   /// @param started this node's startup settings
   Proposals(Host host, Config started, MetadataLog log, CommittedMetadata metadata) {
     this.host = host;
+    this.commands = new PendingCommands(host.clock());
     this.started = started;
     this.log = log;
     this.metadata = metadata;
@@ -184,20 +185,12 @@ final class Proposals {
   /// Waits until a command completes.
   void await(Pending pending, Deadline deadline)
       throws CommandFailedException, InterruptedException {
-    lock.lock();
-    try {
-      while (!pending.isDone) {
-        boolean isInTime = host.clock().await(lock, pending.done, deadline);
-        if (!isInTime && !pending.isDone) {
-          throw new CommandFailedException(
-              ErrorCode.REQUEST_TIMED_OUT, "The change was not committed in time; it still may be");
-        }
-      }
-      if (pending.failure != null) {
-        throw pending.failure;
-      }
-    } finally {
-      lock.unlock();
+    if (!pending.done.await(deadline)) {
+      throw new CommandFailedException(
+          ErrorCode.REQUEST_TIMED_OUT, "The change was not committed in time; it still may be");
+    }
+    if (pending.failure != null) {
+      throw pending.failure;
     }
   }
 
