@@ -14,9 +14,11 @@ import io.millrace.protocol.MalformedMessageException;
 import io.millrace.protocol.MessageReader;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.RequestHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -53,6 +55,11 @@ final class RequestDispatcher {
   /// A waiting reply may keep its request, a copy for the controller, and the results so far.
   private static final int COPIES_OF_REQUEST = 4;
 
+  /// The heap that each partition of a produce request takes until the response is sent.
+  private static final int BYTES_PER_APPEND = 200;
+
+  private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(10);
+
   private final ApiRegistry apis;
   private final Caller caller;
   private final ResponseQueue responses;
@@ -68,6 +75,18 @@ final class RequestDispatcher {
 
   /// Whether the current request is one of the [ExpandingRequests].
   private boolean isExpanding;
+
+  /// Whether the current request has waited for room on the heap, and holds it.
+  private boolean holdsRoom;
+
+  /// A produce request was not handled, because waiting replies take too much of the heap.
+  private static final class NoRoomException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    NoRoomException() {
+      super(null, null, false, false);
+    }
+  }
 
   RequestDispatcher(
       ApiRegistry apis,
@@ -127,7 +146,31 @@ final class RequestDispatcher {
     if (QUERIES.contains(api) && lending.isInReadBuffer()) {
       responses.drain();
     }
-    if (!handler.get().waitsForOtherLargeRequests()) {
+    try {
+      return dispatchBySize(request);
+    } catch (NoRoomException _) {
+      return dispatchWithRoom(request);
+    }
+  }
+
+  /// Waits without the decoded request, which takes nearly as much heap as its reply. An error in
+  /// place of the wait would reorder the records of a producer that is not idempotent.
+  private boolean dispatchWithRoom(Request request) throws IOException, InterruptedException {
+    Optional<Runnable> release = responses.awaitRoom(keptBytes, ROOM_TIMEOUT);
+    if (release.isEmpty()) {
+      return answer(request, refuseForHeap(request));
+    }
+    holdsRoom = true;
+    try {
+      return dispatchBySize(request);
+    } finally {
+      holdsRoom = false;
+      release.get().run();
+    }
+  }
+
+  private boolean dispatchBySize(Request request) throws IOException, InterruptedException {
+    if (!request.handler().waitsForOtherLargeRequests()) {
       return answer(request, handle(request, Long.MAX_VALUE, true));
     }
     Reply reply;
@@ -205,16 +248,20 @@ final class RequestDispatcher {
               if (isExpanding && heapLimit == LargeRequests.SMALL_BYTES && mayWait) {
                 throw new LargeMessageException("it asks for a large response");
               }
-              // Produce counts its replies itself, and fetches have their own limits.
-              boolean keepsRequest = api != ApiKey.PRODUCE && api != ApiKey.FETCH;
-              keptBytes = keepsRequest ? COPIES_OF_REQUEST * reader.heapBytes() : 0;
-              if (!responses.hasRoomFor(keptBytes)) {
-                return refuseForHeap(request);
+              if (body instanceof ProduceRequest produce) {
+                requireRoom(produce);
+              } else {
+                // Fetches have their own limits.
+                keptBytes = api == ApiKey.FETCH ? 0 : COPIES_OF_REQUEST * reader.heapBytes();
+                if (!responses.hasRoomFor(keptBytes)) {
+                  return refuseForHeap(request);
+                }
               }
               // A handler may wait too, for a disk or a lock. Large requests have their turn
               // instead.
               Runnable release =
-                  responses.hold(heapLimit == LargeRequests.SMALL_BYTES ? keptBytes : 0);
+                  responses.hold(
+                      heapLimit == LargeRequests.SMALL_BYTES && !holdsRoom ? keptBytes : 0);
               try {
                 Optional<Reply> refusal = usage.admit(body, sizeInBytes, mayWait);
                 return refusal.isPresent()
@@ -224,6 +271,19 @@ final class RequestDispatcher {
                 release.run();
               }
             }));
+  }
+
+  private void requireRoom(ProduceRequest request) throws IOException, InterruptedException {
+    keptBytes = 0;
+    for (ProduceRequest.TopicProduceData topic : request.topicData()) {
+      keptBytes += (long) BYTES_PER_APPEND * topic.partitionData().size();
+    }
+    if (responses.isLarge(keptBytes)) {
+      lending.beforeWaiting(); // The replies that a shared reader holds are not counted.
+      if (!holdsRoom && !responses.hasRoomAtOnce()) {
+        throw new NoRoomException();
+      }
+    }
   }
 
   private Reply refuseForHeap(Request request) {
@@ -243,7 +303,7 @@ final class RequestDispatcher {
     short version = request.slot().version();
     try {
       return handling.run();
-    } catch (LargeMessageException | BrokenStateError e) {
+    } catch (LargeMessageException | NoRoomException | BrokenStateError e) {
       throw e;
     } catch (MalformedMessageException e) {
       notices.log(

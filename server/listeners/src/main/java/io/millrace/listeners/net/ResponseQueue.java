@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -236,6 +237,23 @@ final class ResponseQueue {
   /// See [SendBuffers#hasRoomFor].
   boolean hasRoomFor(long heapBytes) {
     return buffers.hasRoomFor(heapBytes);
+  }
+
+  /// See [SendBuffers#hasRoomAtOnce].
+  boolean hasRoomAtOnce() {
+    return buffers.hasRoomAtOnce();
+  }
+
+  boolean isLarge(long heapBytes) {
+    return heapBytes >= buffers.minLargeBytes();
+  }
+
+  /// Like [#hold], once there is room. Empty if there is none in time.
+  Optional<Runnable> awaitRoom(long heapBytes, Duration timeout) throws InterruptedException {
+    SendBuffers counted = buffers;
+    return counted.awaitRoom(heapBytes, host.clock(), host.clock().deadlineIn(timeout))
+        ? Optional.of(() -> counted.addOwed(-heapBytes))
+        : Optional.empty();
   }
 
   /// Counts the heap of a request that is being handled, until the result is run.

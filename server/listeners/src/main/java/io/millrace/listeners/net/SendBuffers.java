@@ -1,8 +1,12 @@
 package io.millrace.listeners.net;
 
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.storage.file.BufferPool;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 
 /// Buffers outside the heap in which the parts of a response are joined for one write. A connection
 /// holds one only while it sends. Also the bounds of the heap that unsent responses take.
@@ -11,6 +15,8 @@ final class SendBuffers {
 
   /// Beyond this many slow clients, connections send from small buffers on the heap.
   private static final int MAX_BUFFERS = 32;
+
+  private static final Duration POLL = Duration.ofMillis(5);
 
   private static final int MAX_HEAP_BYTES = 16 << 10;
   private static final int MIN_HEAP_BYTES = 4 << 10;
@@ -22,6 +28,10 @@ final class SendBuffers {
   private final LargeResponses held;
   private final long maxLargeBytes;
   private final AtomicLong owedBytes = new AtomicLong();
+
+  /// Held by the first of the requests that wait for room.
+  private final ReentrantLock line = new ReentrantLock(true);
+
   private volatile long maxOwedBytes = ResponseQueue.MAX_OWED_BYTES;
 
   /// The objects of a response take about twice its bytes again.
@@ -44,7 +54,34 @@ final class SendBuffers {
   /// Whether a request may be handled whose reply may take so much heap while it waits. Each
   /// connection can have a small one.
   boolean hasRoomFor(long heapBytes) {
-    return heapBytes < minLargeBytes() || owedBytes.get() <= 4 * maxLargeBytes;
+    return heapBytes < minLargeBytes() || hasRoom();
+  }
+
+  private boolean hasRoom() {
+    return owedBytes.get() <= 4 * maxLargeBytes;
+  }
+
+  /// Whether a large reply needs no [#awaitRoom]. It does not pass those that wait.
+  boolean hasRoomAtOnce() {
+    return hasRoom() && !line.isLocked();
+  }
+
+  /// Waits in turn until there is room, and counts the bytes as owed. Returns false, and counts
+  /// nothing, at the deadline.
+  boolean awaitRoom(long heapBytes, Clock clock, Deadline deadline) throws InterruptedException {
+    line.lock();
+    try {
+      while (!hasRoom()) {
+        if (clock.isPast(deadline)) {
+          return false;
+        }
+        clock.sleep(POLL); // A signal would cost every response a lock.
+      }
+      addOwed(heapBytes);
+      return true;
+    } finally {
+      line.unlock();
+    }
   }
 
   void addOwed(long bytes) {

@@ -40,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -273,13 +274,38 @@ final class SharedReaderTest {
     assertThat(client.answered()).isEqualTo(IntStream.rangeClosed(1, count).boxed().toList());
   }
 
+  @Test
+  void wideRequestsWaitWhileTheirRepliesFillTheHeap() {
+    List<Client> crowd = Stream.generate(Client::new).limit(5).toList();
+    var topic =
+        ProduceRequest.TopicProduceData.builder()
+            .name("t")
+            .partitionData(
+                Collections.nCopies(750, ProduceRequest.PartitionProduceData.builder().build()))
+            .build();
+    byte[] wide = frame(ApiKey.PRODUCE, ProduceRequest.builder().topicData(List.of(topic)).build());
+    long before = log.logEndOffset();
+    host.disk().faults().hang(Path.of("/data"));
+
+    simulation.run(
+        clients, "send", () -> crowd.forEach(each -> each.outgoing.put(ByteBuffer.wrap(wide))));
+    simulation.runFor(Duration.ofSeconds(1));
+    assertThat(log.logEndOffset() - before).as("requests of 150 KB within 400 KB").isEqualTo(3);
+    arrive(produce(Then.ANSWERS_AT_ONCE));
+    assertThat(client.answered()).as("a small request passes").hasSize(1);
+
+    host.disk().faults().thaw();
+    simulation.runFor(WHILE);
+    assertThat(crowd).allSatisfy(each -> assertThat(each.answered()).hasSize(1));
+  }
+
   private void serve() throws IOException {
     var shared =
         new ClientConnection.Shared(
             new SharedReaders(host),
             new RequestMemory(1 << 20),
             FrameReader.newPool(),
-            new SendBuffers(),
+            new SendBuffers(100_000),
             new LargeRequests(host.clock(), 1 << 30),
             new RequestFailures(),
             new Notices(host.clock()),
