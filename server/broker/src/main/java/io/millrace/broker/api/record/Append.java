@@ -38,6 +38,10 @@ record Append(
     return new Append(index, null, null, error, message, List.of(), 0, 0);
   }
 
+  Append naming(List<InvalidBatchException.BadRecord> some) {
+    return new Append(index, partition, result, error, message, some, bytes, messages);
+  }
+
   /// Whether the response need not wait. `isAll`: for `acks=all`.
   boolean isDone(boolean isAll) {
     return partition == null

@@ -67,6 +67,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   private final RejectedBatches refused;
   private final Traffic traffic;
   private final Notices notices;
+  private final NamedRecords named = new NamedRecords(Runtime.getRuntime().maxMemory());
 
   public ProduceHandler(
       PartitionLocator partitions,
@@ -91,6 +92,21 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   @Override
   public Reply handle(ProduceRequest request, RequestContext context)
       throws IOException, InterruptedException {
+    NamedRecords.Share names = named.newShare();
+    boolean waits = false;
+    try {
+      Reply reply = handle(request, context, names);
+      waits = reply instanceof Reply.Later;
+      return reply;
+    } finally {
+      if (!waits) {
+        names.release();
+      }
+    }
+  }
+
+  private Reply handle(ProduceRequest request, RequestContext context, NamedRecords.Share names)
+      throws IOException, InterruptedException {
     short acks = request.acks();
     ProduceVerification.Verified verified = verification.verify(request, context);
     Appends appends =
@@ -109,6 +125,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
           refused.forget(key, data.records());
         } else {
           refused.note(key, data.records(), append.error());
+          append = append.naming(names.keep(append.badRecords()));
         }
         ofTopic.add(append);
       }
@@ -125,11 +142,12 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
       return new Reply.Now(appends.response());
     }
     Deadline deadline = clock.deadlineIn(Duration.ofMillis(Math.max(0, request.timeoutMs())));
-    return new Reply.Later(new Acknowledgement(appends, deadline, clock));
+    return new Reply.Later(new Acknowledgement(appends, names, deadline, clock));
   }
 
   /// The response that waits for the commit of the appends.
-  private record Acknowledgement(Appends appends, Deadline deadline, Clock clock)
+  private record Acknowledgement(
+      Appends appends, NamedRecords.Share names, Deadline deadline, Clock clock)
       implements Reply.Answer {
 
     @Override
@@ -154,7 +172,16 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
 
     @Override
     public ApiMessage await() throws InterruptedException {
-      return appends.await(deadline);
+      try {
+        return appends.await(deadline);
+      } finally {
+        names.release();
+      }
+    }
+
+    @Override
+    public void abandon() {
+      names.release();
     }
   }
 
