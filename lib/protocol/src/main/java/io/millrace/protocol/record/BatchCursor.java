@@ -322,6 +322,12 @@ public final class BatchCursor {
     return RecordScanner.over(this, limit);
   }
 
+  /// An upper bound for the memory outside the heap that a cursor over the records takes, beyond
+  /// small buffers. Only zstd has a large window, which it fills with its output.
+  public long maxWindowBytes() {
+    return compression() == Compression.ZSTD ? ZstandardBlocks.maxOutputBytes(recordBytes()) : 0;
+  }
+
   /// The records as stored in the batch, compressed or not.
   ByteBuffer recordBytes() {
     return buffer.slice(position + HEADER_SIZE, size - HEADER_SIZE);

@@ -2,6 +2,7 @@ package io.millrace.registry.node;
 
 import io.millrace.host.Clock;
 import io.millrace.host.Host;
+import io.millrace.host.Lane;
 import io.millrace.host.Tasks;
 import io.millrace.http.HttpError;
 import io.millrace.listeners.request.BatchCheck;
@@ -11,8 +12,11 @@ import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.config.TopicKeys;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.protocol.record.RecordBatches;
 import io.millrace.registry.state.Catalog;
+import io.millrace.storage.log.Decompression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -139,6 +143,10 @@ public final class SchemaChecks implements BatchCheck {
 
   private List<InvalidBatchException.BadRecord> badRecords(
       BatchValidator validator, ByteBuffer batches) {
-    return tasks.computations(batches.remaining()).run(() -> validator.badRecords(batches));
+    Lane lane = tasks.computations(batches.remaining());
+    for (BatchCursor batch = RecordBatches.over(batches); batch.next(); ) {
+      lane = Decompression.isHuge(batch) ? tasks.hugeComputations() : lane;
+    }
+    return lane.run(() -> validator.badRecords(batches));
   }
 }

@@ -7,12 +7,20 @@ import io.millrace.protocol.record.Compression;
 
 /// Chooses where the records of a batch are read.
 public final class Decompression {
+  private static final int USUAL_WINDOW_BYTES = 4 << 20;
+
   private Decompression() {}
 
-  /// Only compressed records can take long.
+  /// Whether the records belong in [Tasks#hugeComputations].
+  public static boolean isHuge(BatchCursor batch) {
+    return batch.maxWindowBytes() > USUAL_WINDOW_BYTES;
+  }
+
+  /// Only compressed records can take long, or much memory.
   public static Lane laneOf(BatchCursor batch, Tasks tasks) {
-    return batch.compression() == Compression.NONE
-        ? Lane.INLINE
-        : tasks.computations(batch.sizeInBytes());
+    if (batch.compression() == Compression.NONE) {
+      return Lane.INLINE;
+    }
+    return isHuge(batch) ? tasks.hugeComputations() : tasks.computations(batch.sizeInBytes());
   }
 }
