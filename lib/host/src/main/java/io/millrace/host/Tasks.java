@@ -55,6 +55,10 @@ public interface Tasks {
   /// milliseconds without waiting calls this.
   default void giveWay() {}
 
+  /// Like [#giveWay], for a task whose single steps take milliseconds. It waits for the other such
+  /// tasks, which the callers of [#giveWay] pass.
+  default void giveWayAsCostly() {}
+
   /// The number of tasks that can run at the same time. The default does not depend on the machine,
   /// as a simulation needs.
   default int processors() {

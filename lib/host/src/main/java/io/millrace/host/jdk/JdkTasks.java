@@ -140,6 +140,13 @@ final class JdkTasks implements Tasks {
   }
 
   @Override
+  public void giveWayAsCostly() {
+    if (Thread.currentThread().isVirtual()) {
+      Turnstile.passAsCostly();
+    }
+  }
+
+  @Override
   public int processors() {
     return Runtime.getRuntime().availableProcessors();
   }

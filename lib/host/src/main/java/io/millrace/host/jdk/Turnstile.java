@@ -13,10 +13,22 @@ import java.util.concurrent.locks.LockSupport;
 final class Turnstile {
   private static final long SLEEP_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
-  private static final Semaphore SLEEPERS =
-      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
+  private static final int WIDTH = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+  private static final Semaphore SLEEPERS = new Semaphore(WIDTH, true);
+
+  /// Taken before [#SLEEPERS], so that the other threads wait for few costly ones.
+  private static final Semaphore COSTLY = new Semaphore(WIDTH, true);
 
   private Turnstile() {}
+
+  static void passAsCostly() {
+    COSTLY.acquireUninterruptibly();
+    try {
+      pass();
+    } finally {
+      COSTLY.release();
+    }
+  }
 
   static void pass() {
     SLEEPERS.acquireUninterruptibly();

@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counts the turns of a busy crowd, so the speed of the machine does not decide.
 @Tag("slow")
@@ -19,10 +20,13 @@ final class TurnstileTest {
   private final AtomicInteger turns = new AtomicInteger();
   private final AtomicBoolean isOver = new AtomicBoolean();
 
-  @Test
-  void aBusyCrowdDoesNotStarveOtherThreads() throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBusyCrowdDoesNotStarveOtherThreads(boolean isCostly) throws InterruptedException {
     List<Thread> crowd =
-        IntStream.range(0, CROWD).mapToObj(i -> Thread.startVirtualThread(this::work)).toList();
+        IntStream.range(0, CROWD)
+            .mapToObj(i -> Thread.startVirtualThread(() -> work(isCostly)))
+            .toList();
     try {
       while (turns.get() < 3 * CROWD) {
         Thread.sleep(1);
@@ -42,13 +46,17 @@ final class TurnstileTest {
     }
   }
 
-  private void work() {
+  private void work(boolean isCostly) {
     while (!isOver.get() && turns.incrementAndGet() < MAX_TURNS) {
       long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1);
       while (System.nanoTime() - end < 0) {
         Thread.onSpinWait();
       }
-      Turnstile.pass();
+      if (isCostly) {
+        Turnstile.passAsCostly();
+      } else {
+        Turnstile.pass();
+      }
     }
   }
 }

@@ -77,6 +77,9 @@ public final class ClientConnection {
   /// The software name and version that the client reported. Used only by the reading task.
   private Caller.Software software = Caller.Software.UNKNOWN;
 
+  /// Whether one request took the whole last time slice. Used only by the reading task.
+  private boolean wasSlow;
+
   /// Whether the last inspection found the credential deleted. Used only by the inspecting task.
   private boolean wasRevoked;
 
@@ -161,6 +164,11 @@ public final class ClientConnection {
       @Override
       public void pauseFor(Duration time) {
         ClientConnection.this.pauseFor(time);
+      }
+
+      @Override
+      public void beforeCostlyWork() {
+        host.tasks().giveWayAsCostly();
       }
 
       @Override
@@ -297,6 +305,7 @@ public final class ClientConnection {
       }
       boolean isProducer = false;
       long busyNanos = 0;
+      int busyCount = 0;
       for (ByteBuffer frame = next(); frame != null; frame = next()) {
         isProducer = Loan.suits(frame);
         long began = host.clock().nanos();
@@ -316,9 +325,11 @@ public final class ClientConnection {
         }
         // The task of a client that always has another request never waits by itself.
         busyNanos += host.clock().nanos() - began;
+        busyCount++;
         if (busyNanos >= TIME_SLICE.toNanos()) {
+          giveWay(busyCount);
           busyNanos = 0;
-          host.tasks().giveWay();
+          busyCount = 0;
         }
       }
       if (isProducer) {
@@ -341,6 +352,18 @@ public final class ClientConnection {
       failures.log("Closed the connection from " + remote(), e);
     }
     return false;
+  }
+
+  /// @param requests how many have used up the time slice
+  private void giveWay(int requests) {
+    // A single slow request may only have been preempted.
+    boolean isCostly = requests == 1 && wasSlow;
+    wasSlow = requests == 1;
+    if (isCostly) {
+      host.tasks().giveWayAsCostly();
+    } else {
+      host.tasks().giveWay();
+    }
   }
 
   /// Waits until the pause is over. Returns false if the connection was closed meanwhile.

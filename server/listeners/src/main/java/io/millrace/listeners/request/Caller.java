@@ -75,6 +75,10 @@ public record Caller(
     /// Delays the next request.
     void pauseFor(Duration time);
 
+    /// Lets cheaper requests go first. Otherwise a crowd that arrives at once keeps the carriers
+    /// until all its requests are done.
+    default void beforeCostlyWork() {}
+
     /// Waits out the pause now, on the reading task. Returns false if the connection was closed.
     default boolean awaitPause() throws IOException, InterruptedException {
       return true;

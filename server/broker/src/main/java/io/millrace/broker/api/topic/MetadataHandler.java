@@ -75,6 +75,9 @@ public final class MetadataHandler implements ApiHandler<MetadataRequest> {
       }
       failures = createMissing(asked, request.allowAutoTopicCreation());
     }
+    if (all) {
+      context.caller().connection().beforeCostlyWork();
+    }
     ClusterImage current = metadata.committed();
     List<MetadataResponse.MetadataResponseTopic> topics = new ArrayList<>();
     Describer describer = new Describer(current, context.listener(), request);
