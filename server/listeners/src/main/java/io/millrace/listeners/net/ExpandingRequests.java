@@ -2,6 +2,7 @@ package io.millrace.listeners.net;
 
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ConsumerGroupDescribeRequest;
+import io.millrace.protocol.message.CreateTopicsRequest;
 import io.millrace.protocol.message.DescribeConfigsRequest;
 import io.millrace.protocol.message.DescribeGroupsRequest;
 import io.millrace.protocol.message.DescribeShareGroupOffsetsRequest;
@@ -22,6 +23,7 @@ final class ExpandingRequests {
     int names =
         switch (request) {
           case DescribeConfigsRequest each -> each.resources().size();
+          case CreateTopicsRequest each -> each.topics().size();
           case OffsetFetchRequest each -> each.groups().size();
           case DescribeShareGroupOffsetsRequest each -> each.groups().size();
           case DescribeGroupsRequest each -> each.groups().size();

@@ -40,7 +40,8 @@ final class RequestDispatcher {
 
   /// The APIs that only report state. They are handled after the connection's earlier responses, as
   /// all requests are in Kafka: clients take a later response for the newer one. An end offset from
-  /// before a waiting fetch got its records would make the consumer's lag negative.
+  /// before a waiting fetch got its records would make the consumer's lag negative. Their results
+  /// can also be far larger than their requests, so a connection has only one that waits.
   private static final Set<ApiKey> QUERIES = EnumSet.noneOf(ApiKey.class);
 
   static {
@@ -49,7 +50,7 @@ final class RequestDispatcher {
         QUERIES.add(api);
       }
     }
-    QUERIES.addAll(List.of(ApiKey.METADATA, ApiKey.OFFSET_FOR_LEADER_EPOCH));
+    QUERIES.addAll(List.of(ApiKey.METADATA, ApiKey.OFFSET_FOR_LEADER_EPOCH, ApiKey.OFFSET_FETCH));
   }
 
   /// A waiting reply may keep its request, a copy for the controller, and the results so far.
