@@ -2,6 +2,7 @@ package io.millrace.protocol.record;
 
 import static io.millrace.protocol.record.RecordBatches.HEADER_SIZE;
 
+import io.millrace.protocol.message.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 
@@ -18,6 +19,9 @@ public final class BatchFilter {
 
   /// Bounds the time and the memory for an excerpt.
   private static final DecompressionLimit EXCERPT_LIMIT = new DecompressionLimit(64 << 20, 4 << 20);
+
+  /// A copy has the codec's default level, at which it may be hundreds of times as large.
+  private static final int MAX_COPY_BYTES = DecompressionLimit.WITHIN_HEAP.maxRecordBytes();
 
   /// Decides which records are retained.
   public interface Choice {
@@ -96,7 +100,20 @@ public final class BatchFilter {
   ///
   /// @param horizonMs the new delete horizon; `NO_TIMESTAMP` for none
   private ByteBuffer copy(BatchCursor batch, int count, long horizonMs) {
-    CompressedOutput output = new CompressedOutput(batch.sizeInBytes(), Integer.MAX_VALUE);
+    int maxBytes = Math.clamp(batch.sizeInBytes() + (long) MAX_COPY_BYTES, 0, Integer.MAX_VALUE);
+    try {
+      return copy(batch, count, horizonMs, new CompressedOutput(batch.sizeInBytes(), maxBytes));
+    } catch (InvalidBatchException e) {
+      throw e.errorCode() != ErrorCode.MESSAGE_TOO_LARGE
+          ? e
+          : new InvalidBatchException(
+              e.errorCode(),
+              "its %d bytes at offset %d grow by over a sixteenth of the broker's heap (--heap) when they are compressed again"
+                  .formatted(batch.sizeInBytes(), batch.baseOffset()));
+    }
+  }
+
+  private ByteBuffer copy(BatchCursor batch, int count, long horizonMs, CompressedOutput output) {
     output.room(HEADER_SIZE).put(batch.slice().limit(HEADER_SIZE));
     Compression compression = batch.compression();
     boolean isDated = horizonMs != RecordBatches.NO_TIMESTAMP;

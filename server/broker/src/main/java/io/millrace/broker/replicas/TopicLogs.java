@@ -49,8 +49,17 @@ final class TopicLogs {
         broker.get(BrokerKeys.LOG_CLEANER_ENABLE),
         // Each pass scans all logs.
         longer(broker.get(BrokerKeys.LOG_CLEANER_BACKOFF_MS), MIN_PAUSE),
-        (int) Math.clamp(broker.get(BrokerKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE), 0, MAX_KEY_BYTES),
+        keyBytes(broker),
         broker.get(BrokerKeys.LOG_CLEANER_IO_MAX_BYTES_PER_SECOND));
+  }
+
+  /// The table of keys is outside the heap, whose size is the only hint at the memory there is.
+  private static int keyBytes(Config broker) {
+    long most =
+        broker.isGiven(BrokerKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE)
+            ? MAX_KEY_BYTES
+            : Math.min(MAX_KEY_BYTES, Runtime.getRuntime().maxMemory() / 4);
+    return (int) Math.clamp(broker.get(BrokerKeys.LOG_CLEANER_DEDUPE_BUFFER_SIZE), 0, most);
   }
 
   private static Duration longer(Duration one, Duration other) {

@@ -10,6 +10,7 @@ import io.millrace.storage.log.LogReader;
 import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentAges;
+import io.millrace.storage.segment.SegmentBatches;
 import io.millrace.storage.segment.SegmentScanner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -90,7 +91,7 @@ final class AgeScan {
       firstRecordMs = BatchHeader.maxTimestamp(window, at);
     }
     long horizon = BatchHeader.baseTimestamp(window, at);
-    if (hasDeleteHorizon(window, at) && horizon < horizonMs && hasTombstone(position)) {
+    if (hasDeleteHorizon(window, at) && horizon < horizonMs && hasTombstone(position, size)) {
       horizonMs = horizon;
       horizonOffset = BatchHeader.lastOffset(window, at);
     }
@@ -102,7 +103,8 @@ final class AgeScan {
   }
 
   /// A batch keeps its delete horizon after its tombstones are gone.
-  private boolean hasTombstone(int position) throws IOException {
+  private boolean hasTombstone(int position, int size) throws IOException {
+    SegmentBatches.requireCompactable(size);
     ByteBuffer bytes = LogReader.batchAt(segment, position);
     BatchCursor batch = RecordBatches.over(bytes == null ? ByteBuffer.allocate(0) : bytes);
     if (!batch.next() || !batch.isCrcValid()) {

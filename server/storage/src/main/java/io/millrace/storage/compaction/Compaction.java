@@ -146,7 +146,7 @@ final class Compaction {
       if (segment.nextOffset(segment.end()) <= from) {
         continue;
       }
-      try (SegmentBatches batches = new SegmentBatches(segment, log.view().epochs())) {
+      try (SegmentBatches batches = SegmentBatches.toCompact(segment, log.view().epochs())) {
         while (batches.next()) {
           BatchCursor batch = batches.batch();
           pace.passed(batch.sizeInBytes());
@@ -262,7 +262,7 @@ final class Compaction {
     try {
       for (Segment segment : group) {
         boolean isLast = segment == group.getLast();
-        try (SegmentBatches batches = new SegmentBatches(segment, log.view().epochs())) {
+        try (SegmentBatches batches = SegmentBatches.toCompact(segment, log.view().epochs())) {
           while (batches.next()) {
             BatchCursor batch = batches.batch();
             pace.passed(batch.sizeInBytes());

@@ -12,6 +12,7 @@ import io.millrace.protocol.record.RecordBatches;
 import io.millrace.protocol.record.TimestampType;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.segment.SegmentBatches;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -122,6 +123,9 @@ record AppendRules(BatchValidator.Rules rules, int compressionLevel, int maxStor
     }
     if (rules.timestampType() == TimestampType.LOG_APPEND_TIME) {
       batch.setLogAppendTime(nowMs);
+    }
+    if (rules.keysRequired()) {
+      SegmentBatches.requireCompactable(batch.sizeInBytes());
     }
     if (batch.sizeInBytes() > maxStoredBytes) {
       throw new InvalidBatchException(

@@ -1,8 +1,10 @@
 package io.millrace.storage.segment;
 
 import io.millrace.host.Disk;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.BatchStatus;
+import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.storage.file.BatchHeader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,6 +14,10 @@ import java.nio.ByteBuffer;
 /// them first, because no checksum covers their lengths, offsets and epochs. Used by one task,
 /// which closes it.
 public final class SegmentBatches implements Closeable {
+  /// The largest batch that compaction reads. It holds the batch, and builds a copy.
+  private static final int MAX_COMPACTED_BYTES =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 8, 1, Integer.MAX_VALUE);
+
   private static final int WINDOW_BYTES = 1 << 20;
 
   private final Segment segment;
@@ -20,6 +26,7 @@ public final class SegmentBatches implements Closeable {
   private final SegmentScanner scanner;
   private final BatchCursor batch = new BatchCursor();
   private ByteBuffer window;
+  private boolean isToCompact;
 
   /// The position in the file at which the window begins.
   private int windowPosition;
@@ -43,6 +50,23 @@ public final class SegmentBatches implements Closeable {
     this.verifiedOffset = segment.baseOffset();
     this.file = segment.file().acquirePartlyReadable();
     this.scanner = new SegmentScanner(file, size).within(epochs, segment.nextOffset(segment.end()));
+  }
+
+  /// Like the constructor. [#next] throws an [InvalidBatchException] at a batch that is too large.
+  public static SegmentBatches toCompact(Segment segment, LeaderEpochs epochs) throws IOException {
+    SegmentBatches batches = new SegmentBatches(segment, epochs);
+    batches.isToCompact = true;
+    return batches;
+  }
+
+  /// Throws an [InvalidBatchException] if a batch of this size cannot be compacted.
+  public static void requireCompactable(int batchBytes) {
+    if (batchBytes > MAX_COMPACTED_BYTES) {
+      throw new InvalidBatchException(
+          ErrorCode.MESSAGE_TOO_LARGE,
+          "the batch has %d bytes; a compacted topic allows %d, an eighth of the broker's heap (--heap)"
+              .formatted(batchBytes, MAX_COMPACTED_BYTES));
+    }
   }
 
   /// Moves to the next batch. Returns false after the last one.
@@ -89,6 +113,9 @@ public final class SegmentBatches implements Closeable {
   /// Fills the window from the next position on, with at least `wanted` bytes.
   private void fill(int wanted) throws IOException {
     if (window.capacity() < wanted) {
+      if (isToCompact) {
+        requireCompactable(wanted);
+      }
       window = ByteBuffer.allocate(wanted);
     }
     window.clear().limit(Math.min(window.capacity(), size - nextPosition));
