@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -24,8 +25,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -167,11 +170,38 @@ final class SmallHeapTest {
     WEB.post("/api/set?topic=keyed&name=segment.ms&value=1", "", CHANGE);
     WEB.post("/api/set?topic=keyed&name=cleanup.policy&value=compact", "", CHANGE);
     while (node.isAlive()
-        && !Files.readString(folder.resolve("log")).contains("is not compacted any more")) {
+        && !Files.readString(folder.resolve("log")).contains("keyed-0 is not compacted any more")) {
       assertThat(send(small)).isEqualTo("stored");
       Thread.sleep(500);
     }
     assertThat(send(huge)).contains("--heap");
+  }
+
+  @Test
+  void hugeBatches() throws Exception {
+    WEB.post("/api/create-topic?topic=batches", "", CHANGE);
+    WEB.post("/api/set?topic=batches&name=max.message.bytes&value=50000000", "", CHANGE);
+    byte[] noise = new byte[12_000_000];
+    new Random(1).nextBytes(noise);
+    assertThat(send(new ProducerRecord<>("batches", 0, new byte[1], noise))).isEqualTo("stored");
+    var partition = new TopicPartition("batches", 0);
+    Callable<String> search =
+        () -> {
+          try (Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", BOOTSTRAP))) {
+            var found = admin.listOffsets(Map.of(partition, OffsetSpec.forTimestamp(1)));
+            return "at " + found.partitionResult(partition).get().offset();
+          }
+        };
+    assertThat(crowd(12, search)).containsOnly("at 0");
+
+    WEB.post("/api/set?topic=batches&name=segment.ms&value=1", "", CHANGE);
+    WEB.post("/api/set?topic=batches&name=cleanup.policy&value=compact", "", CHANGE);
+    var small = new ProducerRecord<>("batches", 0, new byte[1], new byte[1]);
+    while (node.isAlive()
+        && !Files.readString(folder.resolve("log")).contains("a compacted topic allows")) {
+      assertThat(send(small)).isEqualTo("stored");
+      Thread.sleep(500);
+    }
   }
 
   @Test

@@ -118,7 +118,7 @@ public final class ConsumerReads {
 
     static Batches of(LogHome home, LogSlice slice, long offset) throws IOException {
       return home.gates()
-          .forBytes(slice.sizeInBytes())
+          .forBytes(slice.sizeInBytes(), false)
           .run(() -> new Batches(slice, offset, home.host().tasks()));
     }
 

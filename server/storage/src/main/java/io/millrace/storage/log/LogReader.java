@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogReader {
   private static final int HEADER_CHUNK = 2 << 10;
   private static final int REMEMBERED = 4;
+  private static final int NEAR_END_BYTES = 16 << 20;
 
   /// The batch that holds `offset`, or the first one after it, is at `position` of `segment`.
   private record Found(Segment segment, long offset, int position) {}
@@ -137,8 +138,12 @@ public final class LogReader {
       return range;
     }
     return gates
-        .forBytes(end - from)
+        .forBytes(end - from, isNearEnd(segment, from, nowNanos))
         .run(() -> validFrom(from, segment, file, offset, start, range, recentFrom));
+  }
+
+  private static boolean isNearEnd(Segment segment, int position, long nowNanos) {
+    return segment.sizeInBytes() - position <= NEAR_END_BYTES && segment.isBeingWritten(nowNanos);
   }
 
   private Cut validFrom(

@@ -53,7 +53,7 @@ final class LookUps {
     this.gates = home.gates();
     this.times =
         new TimeLookup(
-            log, reader, home.host().tasks(), base -> home.damages().add(partition, base));
+            log, reader, gates, home.host().tasks(), base -> home.damages().add(partition, base));
     this.rebuild = rebuild;
   }
 

@@ -22,14 +22,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds records of a log by their timestamps. Takes no lock.
 public final class TimeLookup {
+  private static final int USUAL_BATCH_BYTES = 2 << 20;
+
   private final LogView log;
+  private final ReadGates gates;
   private final LogReader reader;
   private final Tasks tasks;
 
   /// Gets the base offset of a segment that may need a repair.
   private final LongConsumer onUnreadable;
 
-  TimeLookup(LogView log, LogReader reader, Tasks tasks, LongConsumer onUnreadable) {
+  TimeLookup(
+      LogView log, LogReader reader, ReadGates gates, Tasks tasks, LongConsumer onUnreadable) {
+    this.gates = gates;
     this.onUnreadable = onUnreadable;
     this.tasks = tasks;
     this.log = log;
@@ -72,28 +77,53 @@ public final class TimeLookup {
     int position = reader.positionOf(segment, from, null);
     while (true) {
       int candidate = nextBatch(segment, position, timestamp);
-      ByteBuffer batch = candidate < 0 ? null : LogReader.batchAt(segment, candidate);
-      if (batch == null) {
+      if (candidate < 0) {
         return null;
       }
-      TimestampAndOffset found = firstIn(batch, timestamp, startOffset, tasks);
-      if (found != null) {
-        return found;
+      Searched searched = searchAt(segment, candidate, timestamp, startOffset);
+      if (searched.found() != null || searched.batchBytes() == 0) {
+        return searched.found();
       }
-      position = candidate + batch.limit();
+      position = candidate + searched.batchBytes();
     }
   }
 
-  /// No checksum covers an entry, but its timestamp is that of its batch.
-  private void verify(Segment segment, TimeIndex.Entry entry) throws IOException {
+  /// @param batchBytes 0 at the end of the segment
+  private record Searched(@Nullable TimestampAndOffset found, int batchBytes) {}
+
+  private Searched searchAt(Segment segment, int position, long timestamp, long startOffset)
+      throws IOException {
+    boolean isHuge = BatchHeader.sizeInBytes(headerAt(segment, position), 0) > USUAL_BATCH_BYTES;
+    if (isHuge) {
+      gates.hugeBatch().lock();
+    }
+    try {
+      ByteBuffer batch = LogReader.batchAt(segment, position);
+      return batch == null
+          ? new Searched(null, 0)
+          : new Searched(firstIn(batch, timestamp, startOffset, tasks), batch.limit());
+    } finally {
+      if (isHuge) {
+        gates.hugeBatch().unlock();
+      }
+    }
+  }
+
+  /// The buffer has bytes remaining if the segment ends within the header.
+  private static ByteBuffer headerAt(Segment segment, int position) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
-    int position = reader.positionOf(segment, entry.offset(), null);
     Disk.File file = segment.file().acquire();
     try {
       file.read(header, position);
     } finally {
       segment.file().release();
     }
+    return header;
+  }
+
+  /// No checksum covers an entry, but its timestamp is that of its batch.
+  private void verify(Segment segment, TimeIndex.Entry entry) throws IOException {
+    ByteBuffer header = headerAt(segment, reader.positionOf(segment, entry.offset(), null));
     if (header.hasRemaining() || BatchHeader.maxTimestamp(header, 0) != entry.timestamp()) {
       throw new CorruptIndexException(
           segment.baseOffset(), "the time index points to a wrong batch of " + segment);
@@ -180,10 +210,8 @@ public final class TimeLookup {
     long offset = newest.offsetOfMaxTimestamp();
     long timestamp = newest.maxTimestamp();
     try {
-      ByteBuffer batch = LogReader.batchAt(newest, reader.positionOf(newest, offset, null));
-      return batch == null
-          ? Optional.empty()
-          : Optional.ofNullable(firstIn(batch, timestamp, 0, tasks));
+      int position = reader.positionOf(newest, offset, null);
+      return Optional.ofNullable(searchAt(newest, position, timestamp, 0).found());
     } catch (DamagedBatchException e) {
       onUnreadable.accept(e.segmentOffset());
       throw e;

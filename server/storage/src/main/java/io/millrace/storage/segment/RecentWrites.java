@@ -1,5 +1,6 @@
 package io.millrace.storage.segment;
 
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks which bytes of a segment were written a moment ago. Readers of the tail get them from the
@@ -28,6 +29,12 @@ final class RecentWrites {
     } else if (nowNanos - known.later.nanos >= LIMIT_NANOS / 2) {
       marks = new Marks(known.later, new Mark(position, nowNanos));
     }
+  }
+
+  /// Whether the last write is at most a minute old.
+  boolean areGoingOn(long nowNanos) {
+    Marks known = marks;
+    return known != null && nowNanos - known.later.nanos <= TimeUnit.MINUTES.toNanos(1);
   }
 
   /// The position from which all bytes are recent.

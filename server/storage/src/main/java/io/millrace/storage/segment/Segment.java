@@ -348,6 +348,11 @@ public final class Segment {
     }
   }
 
+  /// Whether it has had an append within the last minute.
+  public boolean isBeingWritten(long nowNanos) {
+    return recentWrites.areGoingOn(nowNanos);
+  }
+
   /// The position from which all batches are recently written and have all their records, so that
   /// readers need not check them.
   public int recentFrom(long nowNanos) {
