@@ -10,6 +10,7 @@ public final class DirectoryHealth {
   private final DiskReserve reserve;
   private final DamageReports damages;
   private final AtomicInteger sharedWork = new AtomicInteger();
+  private final LargeAppends largeAppends = new LargeAppends(this);
 
   /// Written by [io.millrace.storage.directory.DirectoryWatch].
   private volatile DirectoryState state = DirectoryState.HEALTHY;
@@ -47,6 +48,13 @@ public final class DirectoryHealth {
 
   public void enter(DirectoryState next) {
     state = next;
+    if (next.hangs()) {
+      largeAppends.noteHang();
+    }
+  }
+
+  public LargeAppends largeAppends() {
+    return largeAppends;
   }
 
   /// Stops every deletion that the settings of a topic ask for, because they may be outdated.

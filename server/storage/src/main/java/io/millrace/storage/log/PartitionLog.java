@@ -17,6 +17,7 @@ import io.millrace.storage.flush.FlushedLog;
 import io.millrace.storage.flush.LogFlush;
 import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.health.LargeAppends;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.health.LogDirectoryFullException;
 import io.millrace.storage.health.LogDirectoryHangsException;
@@ -410,12 +411,24 @@ public final class PartitionLog {
     if (origin == AppendOrigin.REPLICATION) {
       beginAt(BatchHeader.baseOffset(batches, batches.position()));
     }
-    if (flushes != null) {
-      flushes.defer(home.flusher());
+    boolean isLarge =
+        origin == AppendOrigin.CLIENT && batch.sizeInBytes() >= LargeAppends.MIN_BYTES;
+    if (isLarge) {
+      home.health().largeAppends().begin();
     }
-    AppendResult result = guarded.append(batch, leaderEpoch, origin, guard, nowMs, flushes != null);
-    RemoteLog remote = remote();
-    return remote == null ? result : result.withLogStartOffset(remote.startOffset());
+    try {
+      if (flushes != null) {
+        flushes.defer(home.flusher());
+      }
+      AppendResult result =
+          guarded.append(batch, leaderEpoch, origin, guard, nowMs, flushes != null);
+      RemoteLog remote = remote();
+      return remote == null ? result : result.withLogStartOffset(remote.startOffset());
+    } finally {
+      if (isLarge) {
+        home.health().largeAppends().end();
+      }
+    }
   }
 
   /// Lets an empty log begin with the first batch that a leader sends. This batch may begin below
@@ -627,7 +640,13 @@ public final class PartitionLog {
               return state.startOffset();
             });
     // Even if the start offset was already there: the earlier caller may still be checkpointing it.
-    home.checkpoints().writeIfChanged();
+    try {
+      home.checkpoints().writeIfChanged();
+    } catch (DiskFullException e) {
+      // A disk without inodes shows free bytes. This makes retention delete the segments now.
+      var _ = home.reserve().refuse(e);
+      throw e;
+    }
     return start;
   }
 

@@ -3,6 +3,7 @@ package io.millrace.broker.api.record;
 import io.millrace.broker.replicas.PartitionLocator;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.host.DiskFullException;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.Reply;
 import io.millrace.listeners.request.RequestContext;
@@ -190,7 +191,11 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
 
   private static Deletion failed(
       int index, LedPartition partition, long offset, IOException cause) {
-    LOG.error("Cannot delete records of {} before offset {}", partition.name(), offset, cause);
+    if (cause instanceof DiskFullException) {
+      LOG.warn("No space yet to delete records of {} before offset {}", partition.name(), offset);
+    } else {
+      LOG.error("Cannot delete records of {} before offset {}", partition.name(), offset, cause);
+    }
     return Deletion.failed(index, ErrorCode.KAFKA_STORAGE_ERROR);
   }
 }
