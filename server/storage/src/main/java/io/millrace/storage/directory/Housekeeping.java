@@ -191,6 +191,19 @@ final class Housekeeping {
     home.checkpoints().writeIfChanged();
     for (PartitionLog log : all) {
       LogMarks.settleLate(log);
+      reportIfRemoved(log);
+    }
+  }
+
+  /// Appends to a removed file succeed. A repair copies its records while it is still open.
+  private void reportIfRemoved(PartitionLog log) throws IOException {
+    Segment active = log.view().segments().active();
+    if (active.isBeingWritten(clock.nanos())
+        && active.file().writtenEnd() > 0
+        && !home.host().disk().exists(active.file().path())
+        && !log.isOffline()
+        && !home.damages().has(log.partition())) {
+      home.damages().add(log.partition(), active.baseOffset());
     }
   }
 

@@ -238,7 +238,8 @@ final class LogLoader {
     boolean wasSwapping = SwapMark.isIn(disk, path);
     CheckpointedLog known = wasSwapping ? SwapMark.finish(disk, path, state) : state;
     if (isThere) {
-      startOffset = RestoredSegments.restoreAll(disk, path, config, startOffset);
+      long closedEnd = known != null && known.isExact() ? known.offsets().end() : 0;
+      startOffset = RestoredSegments.restoreAll(disk, path, config, startOffset, closedEnd);
     }
     boolean wasBeingCut = disk.exists(path.resolve(LogNames.BEING_TRUNCATED));
     if (wasBeingCut || wasSwapping) {

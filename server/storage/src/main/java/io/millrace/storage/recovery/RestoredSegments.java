@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -44,10 +45,14 @@ public final class RestoredSegments {
   /// The offsets that may be restored.
   private final List<OffsetRange> wanted;
 
+  /// The offset up to which the files may extend the log; 0 if they may not.
+  private final long restoredEnd;
+
   /// Batches that are consecutive both in a file and by offset.
   private record Run(Disk.File file, int from, int to, OffsetRange offsets, int lastEpoch) {}
 
-  private RestoredSegments(Disk disk, Path directory, List<OffsetRange> wanted) {
+  private RestoredSegments(Disk disk, Path directory, List<OffsetRange> wanted, long restoredEnd) {
+    this.restoredEnd = restoredEnd;
     this.wanted = wanted;
     this.disk = disk;
     this.directory = directory;
@@ -56,15 +61,22 @@ public final class RestoredSegments {
   /// Merges all such files into a log. The log then has the mark [LogNames#BEING_TRUNCATED], so
   /// that it is scanned in full. Returns the log start offset, which goes back if a loss had raised
   /// it and the first records are restored.
-  public static long restoreAll(Disk disk, Path directory, LogConfig config, long startOffset)
+  ///
+  /// @param closedEnd the offset at which the log was closed cleanly; 0 if it was not
+  public static long restoreAll(
+      Disk disk, Path directory, LogConfig config, long startOffset, long closedEnd)
       throws IOException {
     List<String> names =
-        disk.list(directory).stream().filter(name -> name.endsWith(LogNames.RESTORED)).toList();
+        disk.list(directory).stream()
+            .filter(name -> name.endsWith(LogNames.RESTORED))
+            .sorted()
+            .toList();
     if (names.isEmpty()) {
       return startOffset;
     }
     long lostFrom = LostOffsets.beforeStart(disk, directory, startOffset);
     long start = startOffset;
+    long restoredEnd = reach(disk, directory, names, startOffset) >= closedEnd ? closedEnd : 0;
     boolean isCompacted =
         config.retention().isCompacting() || CompactedOffset.read(disk, directory) > 0;
     for (String name : names) {
@@ -86,7 +98,7 @@ public final class RestoredSegments {
         // Retention would delete earlier records at once, and the file may be their last copy.
         List<OffsetRange> served =
             LostOffsets.without(wanted, List.of(new OffsetRange(0, hidden.from())));
-        RestoredSegments log = new RestoredSegments(disk, directory, served);
+        RestoredSegments log = new RestoredSegments(disk, directory, served, restoredEnd);
         for (OffsetRange restored : log.restoreFile(file, base, hidden, isCompacted)) {
           if (lostFrom >= 0 && restored.to() > lostFrom) {
             start = Math.min(start, Math.max(lostFrom, restored.from()));
@@ -98,6 +110,27 @@ public final class RestoredSegments {
       StartOffset.write(disk, directory, start);
     }
     return start;
+  }
+
+  /// The offset up to which the files continue the log without a gap. They extend it only if they
+  /// reach its former end, because the scan after a restore would not notice the rest as lost.
+  private static long reach(Disk disk, Path directory, List<String> names, long startOffset)
+      throws IOException {
+    long end = startOffset;
+    List<Long> segments = LogFiles.listed(disk, directory).segments();
+    if (!segments.isEmpty()) {
+      long last = Collections.max(segments);
+      Path file = directory.resolve(LogNames.file(last, LogNames.LOG));
+      end = SegmentSalvage.of(disk, file, last).endOffset();
+    }
+    for (String name : names) {
+      Long base = LogNames.offset(name, LogNames.LOG + LogNames.RESTORED).orElse(null);
+      if (base != null && base <= end) {
+        SegmentSalvage content = SegmentSalvage.of(disk, directory.resolve(name), base);
+        end = content.missing().isEmpty() ? Math.max(end, content.endOffset()) : end;
+      }
+    }
+    return end;
   }
 
   /// Returns the offsets that the log has gained.
@@ -239,7 +272,8 @@ public final class RestoredSegments {
     return LogFiles.listed(disk, directory).segments().stream()
         .filter(other -> other > base)
         .min(Comparator.naturalOrder())
-        .orElseGet(() -> runs.isEmpty() ? base : runs.getLast().offsets().to());
+        .orElseGet(
+            () -> Math.max(restoredEnd, runs.isEmpty() ? base : runs.getLast().offsets().to()));
   }
 
   /// The valid batches of a file that end below `end` and overlap with none of `known`.

@@ -15,11 +15,13 @@ import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.flush.JournalPlace;
+import io.millrace.storage.health.DamageReports;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.repair.LossReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +81,41 @@ final class OperatorsFilesTest {
       Fixture.copy(data, copy);
     }
     assertThat(isDamaged(copy)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void backupsOfTheLastSegmentsAreRestoredIfTheyReachTheEnd(boolean reach) throws IOException {
+    try (LogDirectory directory = Fixture.open(data)) {
+      append(directory, 9);
+    }
+    for (long base : new long[] {3, 6}) {
+      Files.move(Fixture.logFile(data, base), Fixture.file(data, base, ".log.restored"));
+    }
+    if (!reach) {
+      Files.delete(Fixture.file(data, 6, ".log.restored"));
+    }
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      assertThat(log.logEndOffset()).isEqualTo(reach ? 9 : 3);
+      assertThat(log.damage().isUnresolved()).isEqualTo(!reach);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(120)
+  void anActiveSegmentThatIsRemovedInUseIsReported() throws Exception {
+    var options = Fixture.OPTIONS.withCheckpointInterval(Duration.ofMillis(1));
+    try (LogDirectory directory = LogDirectory.open(Fixture.host(), data, options)) {
+      PartitionLog log = append(directory, 1);
+      Files.delete(Fixture.logFile(data, 0));
+      while (!log.home().damages().has(Fixture.PARTITION)) {
+        Thread.sleep(10);
+      }
+      assertThat(log.home().damages().take())
+          .isEqualTo(new DamageReports.Location(Fixture.PARTITION, 0));
+    }
   }
 
   @Test
