@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Which of several log directories keeps the metadata.
 class LogDirectoryOrderTest {
@@ -34,6 +36,15 @@ class LogDirectoryOrderTest {
         BrokerClient client = broker.connect()) {
       assertThat(client.metadata("kept").topics().getFirst().topicId()).isEqualTo(id);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"log.journal.dir", "metadata.log.dir"})
+  void aDirectoryThatWouldBeTakenForAPartitionIsRefused(String setting) {
+    Path inner = root.resolve("nvme-0").resolve("millrace");
+    assertThatThrownBy(() -> InProcessBroker.start(root, setting, inner.toString()))
+        .isInstanceOf(LogDirectoryException.class)
+        .hasMessageContaining(inner + " is inside the log directory");
   }
 
   /// As when a broker of a cluster is started without the settings that say where the others are.

@@ -11,6 +11,7 @@ import io.millrace.storage.directory.KafkaDirectory;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.StartProbe;
+import io.millrace.storage.file.LogNames;
 import io.millrace.storage.flush.DirectoryLoad;
 import io.millrace.storage.health.LogDirectoryException;
 import io.millrace.storage.log.LogDirectoryOptions;
@@ -38,6 +39,7 @@ public final class DataDirectories {
             .map(Path::of);
     List<Path> probed =
         Stream.concat(storage.directories().stream(), journalRoot.stream()).toList();
+    refuseNested(storage, probed);
     Host host = StartProbe.run(node, storage.metadataDirectory(), probed, stallTimeout);
     DataFormat.checkAll(host.disk(), List.of(storage.metadataDirectory()));
     DataFormat.checkAll(host.disk(), storage.directories());
@@ -60,6 +62,23 @@ public final class DataDirectories {
             .withBudgets(resources.ofStorage())
             .withStallTimeout(stallTimeout);
     return LogDirectories.open(host, storage.metadataDirectory(), storage.directories(), options);
+  }
+
+  /// A log directory would set aside a folder such as `disk-2` as an unknown partition.
+  private static void refuseNested(StorageConfig storage, List<Path> used) throws IOException {
+    for (Path directory : storage.directories()) {
+      Path outer = directory.toAbsolutePath().normalize();
+      for (Path other :
+          Stream.concat(used.stream(), Stream.of(storage.metadataDirectory())).toList()) {
+        Path inner = other.toAbsolutePath().normalize();
+        if (inner.startsWith(outer)
+            && LogNames.partition(outer.relativize(inner).getName(0).toString()).isPresent()) {
+          throw new LogDirectoryException(
+              "%s is inside the log directory %s, which would take it for a partition. Rename it, or choose another place in log.dirs, log.journal.dir or metadata.log.dir"
+                  .formatted(other, directory));
+        }
+      }
+    }
   }
 
   /// Refuses to start with no topics if the directories were reordered or the cluster settings are
