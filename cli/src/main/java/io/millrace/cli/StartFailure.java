@@ -64,11 +64,17 @@ final class StartFailure {
       if (cause instanceof NotYetException
           || cause instanceof UnknownHostException
           || cause instanceof DiskFullException
+          || isIoError(cause)
           || (rejoins && cause instanceof MetadataLogException.LostVoter)) {
         return true;
       }
     }
     return false;
+  }
+
+  /// Java has no type for `EIO`, only the system's text.
+  private static boolean isIoError(Throwable cause) {
+    return String.valueOf(cause.getMessage()).contains("Input/output error");
   }
 
   private static Optional<String> explainOne(Throwable cause) {
@@ -90,6 +96,8 @@ final class StartFailure {
       case UnknownHostException e ->
           Optional.of(
               "cannot listen: " + e.getMessage() + ". Set listeners to an address of this machine");
+      case FileSystemException e when isIoError(e) ->
+          Optional.of(e.getFile() + ": " + reason(e) + ". Check its disk");
       case FileSystemException e ->
           Optional.of(e.getFile() + ": " + reason(e) + ". Choose another with --data");
       default -> Optional.empty();

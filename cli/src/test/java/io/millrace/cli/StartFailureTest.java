@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +50,14 @@ final class StartFailureTest {
     assertThat(StartFailure.mayPass(lostVoter, true)).isTrue();
     assertThat(List.of(lostVoter, new BindException("taken"), new InvalidConfigException("bad")))
         .noneMatch(failure -> StartFailure.mayPass(failure, false));
+  }
+
+  @Test
+  void aDiskThatFailsACallIsNoUserError() {
+    var failure = new FileSystemException("/d/meta.properties", null, "Input/output error");
+    assertThat(StartFailure.mayPass(new IOException("outer", failure), false)).isTrue();
+    assertThat(StartFailure.explain(failure))
+        .contains("/d/meta.properties: Input/output error. Check its disk");
   }
 
   @Test
