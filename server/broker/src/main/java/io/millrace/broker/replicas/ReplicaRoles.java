@@ -64,7 +64,8 @@ public final class ReplicaRoles {
     if (registration.uncleanEpoch() == registration.leaderEpoch()) {
       LOG.warn(
           "This broker leads {} after an unclean election: what was committed from offset {} on may be"
-              + " lost",
+              + " lost. New records get those offsets again, so reset the groups that had read"
+              + " beyond it (millrace group seek)",
           name,
           partition.log().logEndOffset());
     }
