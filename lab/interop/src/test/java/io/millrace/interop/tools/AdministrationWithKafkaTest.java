@@ -216,6 +216,7 @@ final class AdministrationWithKafkaTest {
     await(() -> !run("topic list").contains("listed"));
     assertThat(admin.topics().whyDeletionIsFinal()).isPresent();
     assertThat(admin.topics().listDeleted()).isEmpty();
+    assertThat(admin.topics().listLatestDeleted()).isEmpty();
     assertThat(refusal("topic undelete purged")).contains("keeps no deleted topics");
     for (String command :
         List.of(
