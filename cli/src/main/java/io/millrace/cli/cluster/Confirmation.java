@@ -12,6 +12,7 @@ final class Confirmation {
       description = "Skips the confirmation, which is asked at a terminal, but not in a script.")
   private boolean isSure;
 
+  private boolean hasAsked;
   private boolean isDeclined;
 
   /// Describes what the command will do. Scripts do not pay for the requests that this takes.
@@ -21,11 +22,15 @@ final class Confirmation {
 
   /// Returns whether the command may go on.
   boolean confirm(Plan plan) throws IOException, InterruptedException {
-    isDeclined =
-        !isSure
-            && Terminal.isCommandTyped()
-            && !Terminal.confirms("This will " + plan.describe() + ". Continue?");
+    hasAsked = !isSure && Terminal.isCommandTyped();
+    isDeclined = hasAsked && !Terminal.confirms("This will " + plan.describe() + ". Continue?");
     return !isDeclined;
+  }
+
+  /// A question can stay open for hours, so what a command has checked before it may no longer
+  /// hold.
+  boolean hasAsked() {
+    return hasAsked;
   }
 
   int exitCode() {

@@ -57,7 +57,7 @@ final class Remove extends AdminCommand {
     Optional<BrokerState> broker = BrokerState.find(client, retries, node);
     DescribeQuorumResponse.PartitionData quorum = retries.get(() -> quorum(client));
     boolean isVoter = replica(quorum.currentVoters()).isPresent();
-    boolean isInQuorum = isVoter || replica(quorum.observers()).isPresent();
+    boolean isInQuorum = isInQuorum(quorum);
     if (isVoter && quorum.currentVoters().size() == 1) {
       throw new IOException(
           "node %d is the only voter: add another with 'millrace cluster add-voter' first"
@@ -75,6 +75,17 @@ final class Remove extends AdminCommand {
                 : "unregister node %d, if it is a stopped controller: no broker or voter has this id"
                     .formatted(node))) {
       return;
+    }
+    if (confirmation.hasAsked()) {
+      if (broker.isEmpty()) {
+        requireNoBroker(client, retries);
+      }
+      if (broker.isEmpty() && !isInQuorum && isInQuorum(retries.get(() -> quorum(client)))) {
+        throw joined("has joined the quorum");
+      }
+      if (needsDrain) {
+        IntactCopies.require(client, node, out);
+      }
     }
     boolean isBroker = needsDrain ? tryStartDrain(client, retries, out) : broker.isPresent();
     boolean isListed = isBroker || isInQuorum;
@@ -99,9 +110,31 @@ final class Remove extends AdminCommand {
       retries.run(() -> client.setMode(node, BrokerMode.REMOVED));
     }
     awaitStop(client, retries, isBroker, out);
+    if (broker.isEmpty()) {
+      // The operator may have restarted the controller with both roles before stopping it.
+      requireNoBroker(client, retries);
+    }
     retries.run(() -> client.removeVoter(node));
     retries.run(() -> client.unregister(node));
     out.printf("node %d is removed%n", node);
+  }
+
+  /// A broker that has joined since the command began has not been drained.
+  private void requireNoBroker(ClusterOperations client, Retries retries)
+      throws IOException, InterruptedException {
+    if (BrokerState.find(client, retries, node).isPresent()) {
+      throw joined("has registered as a broker");
+    }
+  }
+
+  private IOException joined(String how) {
+    return new IOException(
+        "node %d %s since this command began, and is not removed: run 'millrace cluster remove %d' again if it is the right node"
+            .formatted(node, how, node));
+  }
+
+  private boolean isInQuorum(DescribeQuorumResponse.PartitionData quorum) {
+    return replica(quorum.currentVoters()).or(() -> replica(quorum.observers())).isPresent();
   }
 
   /// Returns false if the node is no voter.

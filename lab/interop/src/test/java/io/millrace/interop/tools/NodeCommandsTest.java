@@ -95,11 +95,37 @@ final class NodeCommandsTest {
       assertDone(atTerminal(shell, "remove 3", "y"), "node 3 is removed");
       assertDone(shell.run("millrace topic delete orders --yes"), "orders");
       assertDone(shell.run("millrace cluster remove-voter 2"), "voters left: 1");
+      String add = "millrace cluster add-voter --voter 2@" + cluster.controllerAddress(2);
       Shell.Result removed =
-          confirmAfter(shell, "remove 2", "add-voter --voter 2@" + cluster.controllerAddress(2));
+          Question.confirmAfter(shell, "cluster remove 2", () -> shell.run(add).good());
       assertDone(removed, "node 2 is removed");
       assertThat(removed.out()).contains("voters left: 1");
       assertThat(removed.out()).contains("has their only replicas: orders");
+    }
+  }
+
+  @Test
+  void removeSparesABrokerThatRegistersWhileItAsks() throws Exception {
+    try (TestCluster cluster = TestCluster.millrace().create(folder)) {
+      cluster.start();
+      cluster.node(3).stop();
+      cluster.admin().unregisterBroker(3).all().get();
+      Shell shell = new Shell(folder, cluster.node(1).bootstrap());
+
+      Shell.Result refused =
+          Question.confirmAfter(
+              shell,
+              "cluster remove 3",
+              () -> {
+                cluster.start(3);
+                cluster.createTopic("orders", List.of(List.of(3)), Map.of());
+                return shell.run("echo 'the only copy' | millrace produce orders");
+              });
+
+      assertThat(refused.exitCode()).as("%s", refused).isOne();
+      assertThat(refused.out()).contains("node 3 has registered as a broker");
+      assertDone(shell.run("millrace cluster status"), "3 voters, 3 brokers");
+      assertDone(shell.run("millrace consume orders"), "the only copy");
     }
   }
 
@@ -144,17 +170,6 @@ final class NodeCommandsTest {
     return shell.run(
         "SHELL=/bin/bash script -qec '\"$LAUNCHER\" cluster %s' /dev/null <<< '%s'"
             .formatted(command, typed));
-  }
-
-  /// Runs `other` while `command` waits for its confirmation.
-  private static Shell.Result confirmAfter(Shell shell, String command, String other)
-      throws Exception {
-    return shell.run(
-        """
-        { until grep -qF '[y/N]' out; do sleep 0.2; done; millrace cluster %s >&2; echo y; } |
-          SHELL=/bin/bash script -qec '"$LAUNCHER" cluster %s' /dev/null
-        """
-            .formatted(other, command));
   }
 
   private static void assertDone(Shell.Result result, String output) {
