@@ -54,9 +54,7 @@ public final class TopicDelete extends ClientCommand {
       throw usageError("--id needs --purge and one name");
     }
     if (isPurge) {
-      return id == null
-          ? purge(client, out)
-          : purge(client, TopicUndelete.find(client, names.getFirst(), id), out);
+      return id == null ? purge(client, out) : purge(client, id, out);
     }
     Collection<TopicView> found = Glob.topics(client, names);
     List<String> all = found.stream().map(TopicView::name).toList();
@@ -102,9 +100,14 @@ public final class TopicDelete extends ClientCommand {
     say("skipped " + refusal.getMessage());
   }
 
-  private int purge(Client client, DeletedTopic topic, PrintWriter out) {
+  private int purge(Client client, String topicId, PrintWriter out) {
+    DeletedTopic topic = TopicUndelete.find(client, names.getFirst(), topicId);
     if (!confirm(isSure, "purge the deleted topic " + topic.name() + " for good")) {
       return FAILED;
+    }
+    if (!isSure) {
+      // Fails if the topic was undeleted while the question was open.
+      topic = TopicUndelete.find(client, names.getFirst(), topicId);
     }
     client.admin().topics().purge(topic);
     out.println("purged " + topic.name());
@@ -112,6 +115,35 @@ public final class TopicDelete extends ClientCommand {
   }
 
   private int purge(Client client, PrintWriter out) {
+    Matches matches = match(client);
+    if (!confirm(
+        isSure, "purge " + String.join(", ", matches.labels()) + " with all records, for good")) {
+      return FAILED;
+    }
+    Set<String> all = matches.names();
+    if (!isSure) {
+      // A purge goes by name, so it would include a topic that was undeleted or created meanwhile.
+      List<String> added = new ArrayList<>(match(client).only(all).labels());
+      added.removeAll(matches.labels());
+      if (!added.isEmpty()) {
+        say(
+            "nothing was purged, because the question did not list %s. Run the command again"
+                .formatted(String.join(", ", added)));
+        return FAILED;
+      }
+    }
+    for (String name : all) {
+      try {
+        client.admin().topics().purge(name);
+        out.println("purged " + name);
+      } catch (ClientException.Refused e) {
+        skipOrFail(name, e);
+      }
+    }
+    return OK;
+  }
+
+  private Matches match(Client client) {
     List<DeletedTopic> trash = client.admin().topics().listLatestDeleted();
     Set<String> live = new LinkedHashSet<>();
     Set<DeletedTopic> deleted = new LinkedHashSet<>();
@@ -128,27 +160,31 @@ public final class TopicDelete extends ClientCommand {
         }
       }
     }
-    List<String> shown = new ArrayList<>(live);
-    deleted.forEach(
-        topic ->
-            shown.add(
-                topic.name()
-                    + " (deleted "
-                    + topic.deletedAt().truncatedTo(ChronoUnit.SECONDS)
-                    + ")"));
-    if (!confirm(isSure, "purge " + String.join(", ", shown) + " with all records, for good")) {
-      return FAILED;
+    return new Matches(List.copyOf(live), List.copyOf(deleted));
+  }
+
+  /// The topics that a purge destroys.
+  private record Matches(List<String> live, List<DeletedTopic> deleted) {
+    Set<String> names() {
+      Set<String> all = new LinkedHashSet<>(live);
+      deleted.forEach(topic -> all.add(topic.name()));
+      return all;
     }
-    Set<String> all = new LinkedHashSet<>(live);
-    deleted.forEach(topic -> all.add(topic.name()));
-    for (String name : all) {
-      try {
-        client.admin().topics().purge(name);
-        out.println("purged " + name);
-      } catch (ClientException.Refused e) {
-        skipOrFail(name, e);
+
+    List<String> labels() {
+      List<String> labels = new ArrayList<>(live);
+      for (DeletedTopic topic : deleted) {
+        labels.add(
+            "%s (deleted %s)"
+                .formatted(topic.name(), topic.deletedAt().truncatedTo(ChronoUnit.SECONDS)));
       }
+      return labels;
     }
-    return OK;
+
+    Matches only(Set<String> wanted) {
+      return new Matches(
+          live.stream().filter(wanted::contains).toList(),
+          deleted.stream().filter(topic -> wanted.contains(topic.name())).toList());
+    }
   }
 }
