@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -245,6 +247,25 @@ public abstract class ClientCommand implements Callable<Integer> {
       return false;
     }
     return Terminal.confirms("This will " + what + ". Continue?");
+  }
+
+  /// Like [#confirm(boolean, String)], but refuses if the targets change while the question is
+  /// open.
+  public final boolean confirm(boolean isSure, String what, Supplier<Targets> targets) {
+    if (isSure || !Terminal.isPresent()) {
+      return confirm(isSure, what);
+    }
+    Targets before = targets.get();
+    if (!confirm(isSure, what)) {
+      return false;
+    }
+    Optional<String> change = before.firstChange(targets.get());
+    change.ifPresent(
+        target ->
+            say(
+                target
+                    + " has changed since the question, so nothing was done: run the command again"));
+    return change.isEmpty();
   }
 
   /// Rows with the same cells, as a table, as JSON or as YAML.

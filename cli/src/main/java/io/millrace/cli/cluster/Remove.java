@@ -5,6 +5,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.ops.cluster.VoterSilence;
 import io.millrace.protocol.BrokerMode;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.schema.text.Printable;
@@ -77,12 +78,7 @@ final class Remove extends AdminCommand {
       return;
     }
     if (confirmation.hasAsked()) {
-      if (broker.isEmpty()) {
-        requireNoBroker(client, retries);
-      }
-      if (broker.isEmpty() && !isInQuorum && isInQuorum(retries.get(() -> quorum(client)))) {
-        throw joined("has joined the quorum");
-      }
+      requireSameNode(client, retries, broker, quorum);
       if (needsDrain) {
         IntactCopies.require(client, node, out);
       }
@@ -110,24 +106,41 @@ final class Remove extends AdminCommand {
       retries.run(() -> client.setMode(node, BrokerMode.REMOVED));
     }
     awaitStop(client, retries, isBroker, out);
-    if (broker.isEmpty()) {
-      // The operator may have restarted the controller with both roles before stopping it.
-      requireNoBroker(client, retries);
+    if (broker.isEmpty() && BrokerState.find(client, retries, node).isPresent()) {
+      // The operator has restarted the controller with both roles, and it was not drained.
+      throw changed("has registered as a broker");
     }
     retries.run(() -> client.removeVoter(node));
     retries.run(() -> client.unregister(node));
     out.printf("node %d is removed%n", node);
   }
 
-  /// A broker that has joined since the command began has not been drained.
-  private void requireNoBroker(ClusterOperations client, Retries retries)
+  /// While the question was open, the node may have come back, or another may have taken its id.
+  private void requireSameNode(
+      ClusterOperations client,
+      Retries retries,
+      Optional<BrokerState> broker,
+      DescribeQuorumResponse.PartitionData quorum)
       throws IOException, InterruptedException {
-    if (BrokerState.find(client, retries, node).isPresent()) {
-      throw joined("has registered as a broker");
+    Optional<BrokerState> now = BrokerState.find(client, retries, node);
+    if (broker.isEmpty() && now.isPresent()) {
+      throw changed("has registered as a broker");
+    }
+    if (broker.filter(BrokerState::isFenced).isPresent()
+        && now.filter(each -> !each.isFenced()).isPresent()) {
+      throw changed("has started");
+    }
+    DescribeQuorumResponse.PartitionData later = retries.get(() -> quorum(client));
+    if (broker.isEmpty() && !isInQuorum(quorum) && isInQuorum(later)) {
+      throw changed("has joined the quorum");
+    }
+    Optional<Uuid> directory = voterDirectory(quorum);
+    if (directory.isPresent() && !voterDirectory(later).or(() -> directory).equals(directory)) {
+      throw changed("has got another data directory");
     }
   }
 
-  private IOException joined(String how) {
+  private IOException changed(String how) {
     return new IOException(
         "node %d %s since this command began, and is not removed: run 'millrace cluster remove %d' again if it is the right node"
             .formatted(node, how, node));
@@ -135,6 +148,11 @@ final class Remove extends AdminCommand {
 
   private boolean isInQuorum(DescribeQuorumResponse.PartitionData quorum) {
     return replica(quorum.currentVoters()).or(() -> replica(quorum.observers())).isPresent();
+  }
+
+  private Optional<Uuid> voterDirectory(DescribeQuorumResponse.PartitionData quorum) {
+    return replica(quorum.currentVoters())
+        .map(DescribeQuorumResponse.ReplicaState::replicaDirectoryId);
   }
 
   /// Returns false if the node is no voter.

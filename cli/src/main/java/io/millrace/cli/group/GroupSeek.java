@@ -2,6 +2,7 @@ package io.millrace.cli.group;
 
 import io.millrace.cli.client.ClientCommand;
 import io.millrace.cli.client.KeyValues;
+import io.millrace.cli.client.Targets;
 import io.millrace.cli.text.UserFiles;
 import io.millrace.client.Client;
 import io.millrace.client.cluster.TopicView;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -125,7 +127,12 @@ public final class GroupSeek extends ClientCommand {
         group.isQueue()
             ? ", and deliver all later records again, even those that it has finished"
             : "";
-    if (!confirm(isSure, "move the offsets of " + id + " like this" + consequence)) {
+    List<String> names = wanted.keySet().stream().map(TopicPartition::topic).toList();
+    Supplier<Targets> targets =
+        () ->
+            Targets.topics(client, names)
+                .with("the position of group '" + id + "'", group.offsets());
+    if (!confirm(isSure, "move the offsets of " + id + " like this" + consequence, targets)) {
       return FAILED;
     }
     group.seek(wanted);

@@ -2,6 +2,7 @@ package io.millrace.cli.topic;
 
 import io.millrace.cli.client.ClientCommand;
 import io.millrace.cli.client.Glob;
+import io.millrace.cli.client.Targets;
 import io.millrace.client.Client;
 import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.admin.Topics;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,7 +56,9 @@ public final class TopicDelete extends ClientCommand {
       throw usageError("--id needs --purge and one name");
     }
     if (isPurge) {
-      return id == null ? purge(client, out) : purge(client, id, out);
+      return id == null
+          ? purge(client, out)
+          : purge(client, TopicUndelete.find(client, names.getFirst(), id), out);
     }
     Collection<TopicView> found = Glob.topics(client, names);
     List<String> all = found.stream().map(TopicView::name).toList();
@@ -65,7 +69,11 @@ public final class TopicDelete extends ClientCommand {
             + String.join(", ", all)
             + " with all records"
             + finality.map(reason -> ", for good: " + reason).orElse("");
-    if (!confirm(isSure, what)) {
+    Supplier<Targets> targets =
+        () ->
+            Targets.topics(client, all)
+                .with("whether topics can be undeleted", topics.whyDeletionIsFinal().isEmpty());
+    if (!confirm(isSure, what, targets)) {
       return FAILED;
     }
     Map<String, ClientException.Refused> refusals = topics.deleteAll(found);
@@ -100,14 +108,12 @@ public final class TopicDelete extends ClientCommand {
     say("skipped " + refusal.getMessage());
   }
 
-  private int purge(Client client, String topicId, PrintWriter out) {
-    DeletedTopic topic = TopicUndelete.find(client, names.getFirst(), topicId);
-    if (!confirm(isSure, "purge the deleted topic " + topic.name() + " for good")) {
+  private int purge(Client client, DeletedTopic topic, PrintWriter out) {
+    if (!confirm(
+        isSure,
+        "purge the deleted topic " + topic.name() + " for good",
+        () -> Targets.topicsAndDeleted(client, names))) {
       return FAILED;
-    }
-    if (!isSure) {
-      // Fails if the topic was undeleted while the question was open.
-      topic = TopicUndelete.find(client, names.getFirst(), topicId);
     }
     client.admin().topics().purge(topic);
     out.println("purged " + topic.name());
@@ -115,35 +121,6 @@ public final class TopicDelete extends ClientCommand {
   }
 
   private int purge(Client client, PrintWriter out) {
-    Matches matches = match(client);
-    if (!confirm(
-        isSure, "purge " + String.join(", ", matches.labels()) + " with all records, for good")) {
-      return FAILED;
-    }
-    Set<String> all = matches.names();
-    if (!isSure) {
-      // A purge goes by name, so it would include a topic that was undeleted or created meanwhile.
-      List<String> added = new ArrayList<>(match(client).only(all).labels());
-      added.removeAll(matches.labels());
-      if (!added.isEmpty()) {
-        say(
-            "nothing was purged, because the question did not list %s. Run the command again"
-                .formatted(String.join(", ", added)));
-        return FAILED;
-      }
-    }
-    for (String name : all) {
-      try {
-        client.admin().topics().purge(name);
-        out.println("purged " + name);
-      } catch (ClientException.Refused e) {
-        skipOrFail(name, e);
-      }
-    }
-    return OK;
-  }
-
-  private Matches match(Client client) {
     List<DeletedTopic> trash = client.admin().topics().listLatestDeleted();
     Set<String> live = new LinkedHashSet<>();
     Set<DeletedTopic> deleted = new LinkedHashSet<>();
@@ -160,31 +137,28 @@ public final class TopicDelete extends ClientCommand {
         }
       }
     }
-    return new Matches(List.copyOf(live), List.copyOf(deleted));
-  }
-
-  /// The topics that a purge destroys.
-  private record Matches(List<String> live, List<DeletedTopic> deleted) {
-    Set<String> names() {
-      Set<String> all = new LinkedHashSet<>(live);
-      deleted.forEach(topic -> all.add(topic.name()));
-      return all;
+    List<String> shown = new ArrayList<>(live);
+    deleted.forEach(
+        topic ->
+            shown.add(
+                topic.name()
+                    + " (deleted "
+                    + topic.deletedAt().truncatedTo(ChronoUnit.SECONDS)
+                    + ")"));
+    Set<String> all = new LinkedHashSet<>(live);
+    deleted.forEach(topic -> all.add(topic.name()));
+    String what = "purge " + String.join(", ", shown) + " with all records, for good";
+    if (!confirm(isSure, what, () -> Targets.topicsAndDeleted(client, all))) {
+      return FAILED;
     }
-
-    List<String> labels() {
-      List<String> labels = new ArrayList<>(live);
-      for (DeletedTopic topic : deleted) {
-        labels.add(
-            "%s (deleted %s)"
-                .formatted(topic.name(), topic.deletedAt().truncatedTo(ChronoUnit.SECONDS)));
+    for (String name : all) {
+      try {
+        client.admin().topics().purge(name);
+        out.println("purged " + name);
+      } catch (ClientException.Refused e) {
+        skipOrFail(name, e);
       }
-      return labels;
     }
-
-    Matches only(Set<String> wanted) {
-      return new Matches(
-          live.stream().filter(wanted::contains).toList(),
-          deleted.stream().filter(topic -> wanted.contains(topic.name())).toList());
-    }
+    return OK;
   }
 }

@@ -1,6 +1,7 @@
 package io.millrace.cli.topic;
 
 import io.millrace.cli.client.ClientCommand;
+import io.millrace.cli.client.Targets;
 import io.millrace.client.Client;
 import io.millrace.client.fetch.Offsets;
 import io.millrace.ops.offset.Partitions;
@@ -62,7 +63,8 @@ final class TopicTrim extends ClientCommand {
         to.entrySet().stream()
             .mapToLong(each -> each.getValue() - starts.getOrDefault(each.getKey(), 0L))
             .sum();
-    if (!confirm(isSure, "delete %,d records of %s".formatted(records, name))) {
+    String what = "delete %,d records of %s".formatted(records, name);
+    if (!confirm(isSure, what, () -> Targets.topics(client, List.of(name)))) {
       return FAILED;
     }
     client.admin().topics().trim(to);

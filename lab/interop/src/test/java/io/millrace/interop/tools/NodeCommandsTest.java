@@ -105,7 +105,7 @@ final class NodeCommandsTest {
   }
 
   @Test
-  void removeSparesABrokerThatRegistersWhileItAsks() throws Exception {
+  void removeSparesABrokerThatStartsWhileItAsks() throws Exception {
     try (TestCluster cluster = TestCluster.millrace().create(folder)) {
       cluster.start();
       cluster.node(3).stop();
@@ -126,6 +126,19 @@ final class NodeCommandsTest {
       assertThat(refused.out()).contains("node 3 has registered as a broker");
       assertDone(shell.run("millrace cluster status"), "3 voters, 3 brokers");
       assertDone(shell.run("millrace consume orders"), "the only copy");
+
+      cluster.node(3).stop();
+      refused =
+          Question.confirmAfter(
+              shell,
+              "cluster remove 3",
+              () -> {
+                cluster.start(3);
+                cluster.awaitWhole("orders");
+                return true;
+              });
+      assertThat(refused.exitCode()).as("%s", refused).isOne();
+      assertThat(refused.out()).contains("node 3 has started");
     }
   }
 
