@@ -46,7 +46,7 @@ public final class Entry {
   /// When the cluster acknowledged or showed it. From then on it has to be readable.
   long dueNanos = NEVER;
 
-  public boolean isTransactional;
+  boolean isTransactional;
 
   /// The records from this id on were sent after the marker of its transaction was written.
   int firstIdAfterMarker = Integer.MAX_VALUE;

@@ -60,7 +60,7 @@ final class ExcusesTest {
                 history.topic.applyTiering(0, false, true, 1);
               });
       case RETENTION_TIME -> firstIsRemoved(history -> history.set("retention.ms", "2000"));
-      case RETENTION_SIZE -> firstIsRemoved(history -> history.set("retention.bytes", "2100"));
+      case RETENTION_SIZE -> firstIsRemoved(history -> history.set("retention.bytes", "600"));
       case COMPACTION ->
           firstIsRemoved(
               history -> {
@@ -250,7 +250,8 @@ final class ExcusesTest {
               new Case(
                   "group",
                   "has not processed",
-                  (history, hasBug) -> skipAfterNamesake(history, hasBug ? "other" : "g", 0)));
+                  (history, hasBug) -> skipAfterNamesake(history, hasBug ? "other" : "g", 0)),
+              new Case("group", "has not processed", ExcusesTest::inheritFromNamesake));
       case LOST_SCHEMA ->
           List.of(
               new Case(
@@ -421,6 +422,18 @@ final class ExcusesTest {
     GroupAudit groups = groupThatSkips(history, offset);
     groups.onProcessed(reader, history.writeNamesake(3).entries.getFirst().id);
     commitAndCheck(groups, history, 3);
+  }
+
+  /// With the bug, the member that commits has known only the new topic, so the coordinator must
+  /// have given it the old topic's offset.
+  private static void inheritFromNamesake(SmallHistory history, boolean hasBug) {
+    GroupAudit groups = groupThatSkips(history, 0);
+    groups.onProcessed("g", history.writeNamesake(3).entries.getFirst().id);
+    var commit = groups.onCommit(position(history), 3, Span.open(history.ledger.nanos(), 11));
+    if (hasBug) {
+      groups.onUnambiguous(commit);
+    }
+    check(groups, history, 3);
   }
 
   private static void commitAndCheck(GroupAudit groups, SmallHistory history, long offset) {

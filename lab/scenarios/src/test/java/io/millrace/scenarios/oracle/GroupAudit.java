@@ -63,6 +63,7 @@ public final class GroupAudit {
     private final long offset;
     private Span span;
     private long acknowledgedNanos = Entry.NEVER;
+    private boolean mayBeForNamesake = true;
 
     private Commit(Position position, long offset, Span span) {
       this.offset = offset;
@@ -105,6 +106,12 @@ public final class GroupAudit {
   public void onAcknowledged(Commit commit, long logEnd) {
     commit.span = commit.span.until(logEnd);
     commit.acknowledgedNanos = ledger.nanos();
+  }
+
+  /// Notes that a commit has a response, and that its topic's name has meant only one topic since
+  /// its member started. It cannot have brought the offset of one topic to another.
+  public void onUnambiguous(Commit commit) {
+    commit.mayBeForNamesake = false;
   }
 
   /// Checks the committed offsets of all groups, while they have no members.
@@ -192,16 +199,19 @@ public final class GroupAudit {
                 .formatted(position, offset));
   }
 
-  /// The offsets that a group has tried to commit. A commit has only the name of its topic, so it
-  /// may arrive at any topic that has had that name.
   private LongStream sentOffsets(Position position) {
+    return sentCommits(position).mapToLong(each -> each.offset);
+  }
+
+  /// The commits that a group has tried. A commit has only the name of its topic, so it may arrive
+  /// at any topic that has had that name.
+  private Stream<Commit> sentCommits(Position position) {
     Set<Uuid> topicIds = new TreeSet<>(List.of(Uuid.ZERO, position.topicId));
     namesakes(ledger.topic(position.topicId)).forEach(each -> topicIds.add(each.id));
     return commits.stream()
         .filter(each -> each.position.group.equals(position.group))
         .filter(each -> each.position.partition == position.partition)
-        .filter(each -> topicIds.contains(each.position.topicId))
-        .mapToLong(each -> each.offset);
+        .filter(each -> topicIds.contains(each.position.topicId));
   }
 
   /// An undelete and old disks bring earlier commits back. Only a restore makes new offsets.
@@ -264,11 +274,7 @@ public final class GroupAudit {
   private void checkProcessed(Position position, long offset) {
     TopicLedger topic = ledger.topic(position.topicId);
     Map<Integer, Long> own = processed.getOrDefault(position.group, Map.of());
-    long namesakeEnd =
-        namesakes(topic)
-            .mapToLong(each -> maxOffset(new Position(position.group, each.id, position.partition)))
-            .max()
-            .orElse(0);
+    long namesakeEnd = namesakeEnd(position);
     for (Entry entry : topic.due(position.partition, 0, offset)) {
       if (!own.containsKey(entry.id)) {
         ledger
@@ -288,6 +294,23 @@ public final class GroupAudit {
                         .formatted(position.group, offset, entry));
       }
     }
+  }
+
+  /// The highest offset that a member may have reached in another topic of the same name, and
+  /// committed for this one.
+  private long namesakeEnd(Position position) {
+    long reached =
+        namesakes(ledger.topic(position.topicId))
+            .mapToLong(each -> maxOffset(new Position(position.group, each.id, position.partition)))
+            .max()
+            .orElse(0);
+    long committed =
+        sentCommits(position)
+            .filter(each -> each.mayBeForNamesake)
+            .mapToLong(each -> each.offset)
+            .max()
+            .orElse(0);
+    return Math.min(reached, committed);
   }
 
   /// An offset that a group has never passed. After what it has processed or committed, a member

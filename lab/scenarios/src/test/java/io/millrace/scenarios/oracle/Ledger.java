@@ -17,8 +17,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ public final class Ledger {
   private final LongSupplier nanos;
   private final List<Entry> entries = new ArrayList<>();
   private final SortedMap<Uuid, TopicLedger> topics = new TreeMap<>();
+  private final Set<String> transactedNames = new TreeSet<>();
   private final Excuses excuses = new Excuses();
 
   /// The reported losses of topics whose records are not in the ledger.
@@ -87,10 +90,16 @@ public final class Ledger {
 
   /// Returns the ledger of a topic, which may be new.
   TopicLedger open(Uuid id, String name) {
-    TopicLedger topic = topics.computeIfAbsent(id, _ -> new TopicLedger(id, name));
+    TopicLedger topic = topics.computeIfAbsent(id, _ -> new TopicLedger(id, name, transactedNames));
     topic.name = name;
     topic.names.add(name);
     return topic;
+  }
+
+  /// Notes that a transaction tries to send a record to the topic of this name.
+  public void noteTransactional(Entry entry, String topic) {
+    entry.isTransactional = true;
+    transactedNames.add(topic);
   }
 
   public Collection<TopicLedger> topics() {

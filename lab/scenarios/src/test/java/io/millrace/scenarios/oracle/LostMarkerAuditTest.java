@@ -6,6 +6,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A reported loss excuses a transaction only if its marker can have been among the lost offsets.
 final class LostMarkerAuditTest {
   private final Ledger ledger = new Ledger(() -> 0);
-  private final TopicLedger topic = new TopicLedger(new Uuid(1, 1), "keyed0");
+  private final TopicLedger topic = new TopicLedger(new Uuid(1, 1), "keyed0", Set.of("keyed0"));
 
   private Entry write(long offset, List<Entry> together) {
     Entry entry = ledger.add("k", false, 0, together);

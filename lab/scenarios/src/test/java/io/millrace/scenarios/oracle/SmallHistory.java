@@ -50,7 +50,7 @@ final class SmallHistory {
   /// that.
   void transact(long offset, boolean isAborted) {
     Entry entry = append(offset, "t" + offset);
-    entry.isTransactional = true;
+    ledger.noteTransactional(entry, topic.name);
     entry.isAborted = isAborted;
     entry.dueNanos = isAborted ? Entry.NEVER : nanos;
     ledger.noteMarkers(List.of(entry));

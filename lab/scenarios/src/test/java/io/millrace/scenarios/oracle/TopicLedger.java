@@ -56,6 +56,9 @@ public final class TopicLedger {
   /// Whether a setting has ever turned its uploads off.
   boolean mayHavePausedUploads;
 
+  /// The names that transactions have tried to write to. Other topics have no markers.
+  private final Set<String> transactedNames;
+
   private boolean mayCompact;
   private boolean mayHaveCompacted;
   private long tombstoneMs = Long.MAX_VALUE;
@@ -117,7 +120,8 @@ public final class TopicLedger {
     }
   }
 
-  TopicLedger(Uuid id, String name) {
+  TopicLedger(Uuid id, String name, Set<String> transactedNames) {
+    this.transactedNames = transactedNames;
     this.id = id;
     this.name = name;
   }
@@ -221,11 +225,15 @@ public final class TopicLedger {
     if (latestMs - entry.timestampMs > retentionMs) {
       return Optional.of(Excuse.RETENTION_TIME);
     } else if (retentionBytes < Long.MAX_VALUE
-        && later(entry).mapToLong(each -> each.bytes).sum() + EXTRA_MARKERS * MARKER_BYTES
+        && later(entry).mapToLong(each -> each.bytes).sum() + extraMarkerBytes()
             >= retentionBytes) {
       return Optional.of(Excuse.RETENTION_SIZE);
     }
     return Optional.empty();
+  }
+
+  private int extraMarkerBytes() {
+    return names.stream().anyMatch(transactedNames::contains) ? EXTRA_MARKERS * MARKER_BYTES : 0;
   }
 
   /// The records that may follow one in its partition.

@@ -145,7 +145,7 @@ final class RecordsFeature implements Feature {
             for (int i = dice.between(1, 4); i > 0 && !world.topics("").isEmpty(); i--) {
               String topic = dice.pick(world.topics(""));
               Entry entry = newEntry(topic, together);
-              entry.isTransactional = true;
+              world.ledger().noteTransactional(entry, topic);
               sent.add(entry);
               receipts.add(transaction.send(client.topic(topic), toRecord(topic, entry)));
               var _ =
