@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The user's terminal, if there is one.
@@ -81,6 +82,7 @@ public final class Terminal {
     Console console = console();
     String answer =
         console == null ? null : console.readLine("%s [y/N] ", Printable.message(question));
-    return answer != null && answer.strip().toLowerCase(Locale.ROOT).startsWith("y");
+    // The next line of a paste, such as `yum update`, must not confirm.
+    return answer != null && Set.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT));
   }
 }

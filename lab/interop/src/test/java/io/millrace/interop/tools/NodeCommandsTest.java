@@ -68,7 +68,7 @@ final class NodeCommandsTest {
       Shell shell = new Shell(folder, cluster.node(1).bootstrap());
       String drain = "drain broker 3, moving 1 replica to other brokers";
 
-      Shell.Result declined = atTerminal(shell, "drain 3", "n");
+      Shell.Result declined = atTerminal(shell, "drain 3", "yum update");
       assertThat(declined.exitCode()).isOne();
       assertThat(declined.out()).contains("This will " + drain + ". Continue? [y/N]");
       declined = atTerminal(shell, "remove 3", "");
@@ -82,7 +82,7 @@ final class NodeCommandsTest {
           .contains("there is no broker 9")
           .doesNotContain("[y/N]");
 
-      assertDone(atTerminal(shell, "drain 3", "y"), "broker 3 holds nothing");
+      assertDone(atTerminal(shell, "drain 3", "Yes"), "broker 3 holds nothing");
       assertDone(atTerminal(shell, "drain 3 --cancel", "n"), "takes replicas again");
       assertDone(shell.run("millrace cluster maintenance 3"), "3");
       assertDone(shell.run("millrace cluster drain 3 --cancel"), "its maintenance has ended");
