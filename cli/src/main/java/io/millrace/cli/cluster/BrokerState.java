@@ -12,7 +12,7 @@ record BrokerState(BrokerMode mode, boolean isFenced) {
   static Optional<BrokerState> find(ClusterOperations client, Retries retries, int id)
       throws IOException, InterruptedException {
     Optional<BrokerState> listed =
-        client.cluster().brokers().stream()
+        retries.get(client::cluster).brokers().stream()
             .filter(each -> each.brokerId() == id)
             .findFirst()
             .map(each -> of(each.mode(), each.isFenced()));

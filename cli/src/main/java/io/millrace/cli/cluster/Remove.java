@@ -126,11 +126,10 @@ final class Remove extends AdminCommand {
     if (broker.isEmpty() && now.isPresent()) {
       throw changed("has registered as a broker");
     }
-    if (broker.filter(BrokerState::isFenced).isPresent()
-        && now.filter(each -> !each.isFenced()).isPresent()) {
+    DescribeQuorumResponse.PartitionData later = retries.get(() -> quorum(client));
+    if (!isUp(broker, quorum) && isUp(now, later)) {
       throw changed("has started");
     }
-    DescribeQuorumResponse.PartitionData later = retries.get(() -> quorum(client));
     if (broker.isEmpty() && !isInQuorum(quorum) && isInQuorum(later)) {
       throw changed("has joined the quorum");
     }
@@ -148,6 +147,17 @@ final class Remove extends AdminCommand {
 
   private boolean isInQuorum(DescribeQuorumResponse.PartitionData quorum) {
     return replica(quorum.currentVoters()).or(() -> replica(quorum.observers())).isPresent();
+  }
+
+  private boolean isUp(Optional<BrokerState> broker, DescribeQuorumResponse.PartitionData quorum) {
+    if (broker.isPresent()) {
+      return !broker.get().isFenced();
+    }
+    return quorum.leaderId() == node
+        || replica(quorum.currentVoters())
+            .or(() -> replica(quorum.observers()))
+            .filter(each -> VoterSilence.millis(quorum, each) < SILENCE_MS)
+            .isPresent();
   }
 
   private Optional<Uuid> voterDirectory(DescribeQuorumResponse.PartitionData quorum) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.apache.kafka.clients.admin.RaftVoterEndpoint;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.DuplicateVoterException;
@@ -139,6 +140,55 @@ final class NodeCommandsTest {
               });
       assertThat(refused.exitCode()).as("%s", refused).isOne();
       assertThat(refused.out()).contains("node 3 has started");
+    }
+  }
+
+  @Test
+  void removeSparesAControllerThatStartsWhileItAsks() throws Exception {
+    TestCluster.Builder plan =
+        TestCluster.millrace()
+            .settingsByNode(
+                node ->
+                    node.id() == 3
+                        ? Map.of(
+                            "process.roles", "controller",
+                            "listeners", "CONTROLLER://" + node.controller(),
+                            "advertised.listeners", "CONTROLLER://" + node.controller())
+                        : Map.of());
+    try (TestCluster cluster = plan.create(folder)) {
+      cluster.start();
+      Shell shell = new Shell(folder, cluster.node(1).bootstrap());
+      cluster.node(3).stop();
+      awaitVoter(cluster, 3, silenceMs -> silenceMs > 5_000);
+
+      Shell.Result refused =
+          Question.confirmAfter(
+              shell,
+              "cluster remove 3",
+              () -> {
+                cluster.start(3);
+                awaitVoter(cluster, 3, silenceMs -> silenceMs < 1_000);
+                return true;
+              });
+
+      assertThat(refused.exitCode()).as("%s", refused).isOne();
+      assertThat(refused.out()).contains("node 3 has started");
+    }
+  }
+
+  /// Waits until the time since the leader has heard from a voter meets a condition.
+  private static void awaitVoter(TestCluster cluster, int id, LongPredicate condition)
+      throws Exception {
+    while (true) {
+      var voters = cluster.admin().describeMetadataQuorum().quorumInfo().get().voters();
+      long newestMs =
+          voters.stream().mapToLong(each -> each.lastFetchTimestamp().orElse(0)).max().orElse(0);
+      if (voters.stream()
+          .filter(each -> each.replicaId() == id)
+          .anyMatch(each -> condition.test(newestMs - each.lastFetchTimestamp().orElse(0)))) {
+        return;
+      }
+      Thread.sleep(200);
     }
   }
 
