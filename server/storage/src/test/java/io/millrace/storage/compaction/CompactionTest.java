@@ -260,6 +260,29 @@ public class CompactionTest {
     }
   }
 
+  @Test
+  void anOpenTransactionReplacesNoValue() throws Exception {
+    try (LogDirectory opened = Fixture.open(path)) {
+      PartitionLog log = Fixture.openLog(opened, CONFIG);
+      Fixture.append(log, new RecordBatchBuilder().append(1, bytes("k"), bytes("kept")).build());
+      log.reshaping().roll(1);
+      log.append(
+          new RecordBatchBuilder()
+              .producer(7, (short) 0, 0)
+              .transactional(true)
+              .append(2, bytes("k"), bytes("aborted"))
+              .build(),
+          0,
+          AppendOrigin.CLIENT,
+          log.beginVerification(7, (short) 0, 0));
+
+      compact(log, KEY_BYTES);
+      Fixture.end(log, 7, 0, false);
+
+      assertThat(committed(log, 0)).containsExactly(Map.entry("k", "kept"));
+    }
+  }
+
   /// Retention deletes the first segments while the log is compacted. The remaining old values must
   /// be removed before the tombstones do.
   @Test

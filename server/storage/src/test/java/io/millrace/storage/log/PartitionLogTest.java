@@ -327,6 +327,22 @@ final class PartitionLogTest {
   }
 
   @Test
+  void retentionBySizeNeverLeavesLessThanItsLimit() throws IOException {
+    PartitionLog log = log(ConfigBuilder.from(CONFIG).segmentBytes(1000).build());
+    for (int i = 0; i < 6; i++) {
+      append(log, batch(1, 300, i));
+    }
+    log.flush();
+    long rest = log.sizeInBytes() - log.view().segments().first().sizeInBytes();
+
+    log.updateConfig(ConfigBuilder.from(CONFIG).retentionBytes(rest + 1).build());
+    assertThat(log.reshaping().deleteExpired(0)).isZero();
+    log.updateConfig(ConfigBuilder.from(CONFIG).retentionBytes(rest).build());
+    assertThat(log.reshaping().deleteExpired(0)).isOne();
+    assertThat(log.sizeInBytes()).isEqualTo(rest);
+  }
+
+  @Test
   void tellsWhereEpochsEnd() throws IOException {
     PartitionLog log = log(CONFIG);
     log.append(batch(10, 10, 1), 2, AppendOrigin.CLIENT);
