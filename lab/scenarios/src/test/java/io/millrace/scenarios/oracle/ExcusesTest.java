@@ -2,6 +2,7 @@ package io.millrace.scenarios.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each [Excuse] has histories in which it covers one record. A bug is planted right beside that
 /// record, at the next offset, key or group, and the audit must find it.
@@ -744,6 +746,23 @@ final class ExcusesTest {
 
     assertThatThrownBy(() -> history.ledger.settle(List.of(history.without(0, 1, 2))))
         .isInstanceOf(AssertionError.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTransactionKeepsItsExcuseUntilItTurnsOutCommitted(boolean hasExpired) {
+    SmallHistory history = new SmallHistory();
+    history.transact(0, false);
+    history.at(0).dueNanos = Entry.NEVER;
+    history.set("retention.ms", hasExpired ? "500" : "5000");
+    history.pass(1_000);
+    history.ledger.settle(List.of(history.without(0)));
+    history.topic.forgetSettings();
+    history.at(0).dueNanos = history.ledger.nanos();
+
+    Throwable failure = catchThrowable(() -> history.ledger.settle(List.of(history.without(0))));
+
+    assertThat(failure == null).as("%s", failure).isEqualTo(hasExpired);
   }
 
   @Test

@@ -90,7 +90,10 @@ public final class TopicAudit {
   void settle() {
     check(Entry.NEVER, RestoreNotes.NONE);
     for (Entry entry : topic.entries) {
-      if (entry.topic == topic && (entry.dueNanos != Entry.NEVER || present.contains(entry))) {
+      // An undelete may show later that a transaction without a response was committed.
+      boolean mayBeDue =
+          entry.dueNanos != Entry.NEVER || (entry.isTransactional && !entry.isAborted);
+      if (entry.topic == topic && (mayBeDue || present.contains(entry))) {
         entry.excuse = removal(entry).orElse(null);
         entry.mayLeaveHole = mayLeaveHole(entry);
         entry.wasPresent = present.contains(entry);
