@@ -44,9 +44,6 @@ public enum Excuse {
   LOST_COMMIT,
   /// A restore has said that this group reads this topic from its start.
   RESET_BY_RESTORE,
-  /// A group has skipped the record, and has passed its offset in another topic of that name. A
-  /// member that has not noticed a deletion commits the old topic's offsets for the new one.
-  NAMESAKE,
   /// The record of a schema is reported as lost.
   LOST_SCHEMA,
   /// A job was sent before its share group began, and may be deleted.

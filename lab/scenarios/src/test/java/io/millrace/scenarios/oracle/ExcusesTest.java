@@ -243,17 +243,6 @@ final class ExcusesTest {
                   BACK,
                   (history, hasBug) -> resetByRestore(history, hasBug ? "other" : "g", true)),
               new Case("group", BACK, (history, hasBug) -> resetByRestore(history, "g", !hasBug)));
-      case NAMESAKE ->
-          List.of(
-              new Case(
-                  "group",
-                  "has not processed",
-                  (history, hasBug) -> skipAfterNamesake(history, "g", hasBug ? 1 : 0)),
-              new Case(
-                  "group",
-                  "has not processed",
-                  (history, hasBug) -> skipAfterNamesake(history, hasBug ? "other" : "g", 0)),
-              new Case("group", "has not processed", ExcusesTest::inheritFromNamesake));
       case LOST_SCHEMA ->
           List.of(
               new Case(
@@ -419,23 +408,15 @@ final class ExcusesTest {
     return groups;
   }
 
-  /// The group `g` skips an offset, after `reader` has processed offset 0 of a namesake.
-  private static void skipAfterNamesake(SmallHistory history, String reader, long offset) {
-    GroupAudit groups = groupThatSkips(history, offset);
-    groups.onProcessed(reader, history.writeNamesake(3).entries.getFirst().id);
-    commitAndCheck(groups, history, 3);
-  }
-
-  /// With the bug, the member that commits has known only the new topic, so the coordinator must
-  /// have given it the old topic's offset.
-  private static void inheritFromNamesake(SmallHistory history, boolean hasBug) {
+  /// Members commit with topic ids, so nothing carries an offset to another topic of that name.
+  @Test
+  void aDeletedTopicOfTheSameNameExcusesNoSkippedRecord() {
+    SmallHistory history = newHistory();
     GroupAudit groups = groupThatSkips(history, 0);
     groups.onProcessed("g", history.writeNamesake(3).entries.getFirst().id);
-    var commit = groups.onCommit(position(history), 3, Span.open(history.ledger.nanos(), 11));
-    if (hasBug) {
-      groups.onUnambiguous(commit);
-    }
-    check(groups, history, 3);
+
+    assertThatThrownBy(() -> commitAndCheck(groups, history, 3))
+        .hasMessageContaining("has not processed");
   }
 
   private static void commitAndCheck(GroupAudit groups, SmallHistory history, long offset) {
@@ -818,6 +799,6 @@ final class ExcusesTest {
             Excuses.total(
                 List.of(
                     "excused {topic.TRIM=2}", "{audit=3}, excused {group.TRIM=1, topic.TRIM=5}")))
-        .containsIgnoringWhitespaces("TRIM {group=1, topic=7}", "NAMESAKE 0");
+        .containsIgnoringWhitespaces("TRIM {group=1, topic=7}", "LOST_SCHEMA 0");
   }
 }

@@ -41,9 +41,6 @@ public final class GroupAudit {
   /// The notes of all restores so far. An offset that one has written may stay for good.
   private final List<RestoreNotes> restores = new ArrayList<>();
 
-  /// The records that each group has processed, also in histories that a rewind has given up.
-  private final Map<String, Set<Integer>> everProcessed = new TreeMap<>();
-
   /// The part of the coordinator's log that was written since the last audit or restore.
   private Span recent = Span.open(0, 0);
 
@@ -63,7 +60,6 @@ public final class GroupAudit {
     private final long offset;
     private Span span;
     private long acknowledgedNanos = Entry.NEVER;
-    private boolean mayBeForNamesake = true;
 
     private Commit(Position position, long offset, Span span) {
       this.offset = offset;
@@ -87,7 +83,6 @@ public final class GroupAudit {
   public void onProcessed(String group, int id) {
     unchecked.add(id);
     processed.computeIfAbsent(group, _ -> new HashMap<>()).putIfAbsent(id, ledger.nanos());
-    everProcessed.computeIfAbsent(group, _ -> new TreeSet<>()).add(id);
   }
 
   /// Notes where the active segment of the coordinator's log begins.
@@ -106,12 +101,6 @@ public final class GroupAudit {
   public void onAcknowledged(Commit commit, long logEnd) {
     commit.span = commit.span.until(logEnd);
     commit.acknowledgedNanos = ledger.nanos();
-  }
-
-  /// Notes that a commit has a response, and that its topic's name has meant only one topic since
-  /// its member started. It cannot have brought the offset of one topic to another.
-  public void onUnambiguous(Commit commit) {
-    commit.mayBeForNamesake = false;
   }
 
   /// Checks the committed offsets of all groups, while they have no members.
@@ -199,19 +188,16 @@ public final class GroupAudit {
                 .formatted(position, offset));
   }
 
+  /// The offsets that a group has tried to commit. A commit has only the name of its topic, so it
+  /// may arrive at any topic that has had that name.
   private LongStream sentOffsets(Position position) {
-    return sentCommits(position).mapToLong(each -> each.offset);
-  }
-
-  /// The commits that a group has tried. A commit has only the name of its topic, so it may arrive
-  /// at any topic that has had that name.
-  private Stream<Commit> sentCommits(Position position) {
     Set<Uuid> topicIds = new TreeSet<>(List.of(Uuid.ZERO, position.topicId));
     namesakes(ledger.topic(position.topicId)).forEach(each -> topicIds.add(each.id));
     return commits.stream()
         .filter(each -> each.position.group.equals(position.group))
         .filter(each -> each.position.partition == position.partition)
-        .filter(each -> topicIds.contains(each.position.topicId));
+        .filter(each -> topicIds.contains(each.position.topicId))
+        .mapToLong(each -> each.offset);
   }
 
   /// An undelete and old disks bring earlier commits back. Only a restore makes new offsets.
@@ -274,7 +260,6 @@ public final class GroupAudit {
   private void checkProcessed(Position position, long offset) {
     TopicLedger topic = ledger.topic(position.topicId);
     Map<Integer, Long> own = processed.getOrDefault(position.group, Map.of());
-    long namesakeEnd = namesakeEnd(position);
     for (Entry entry : topic.due(position.partition, 0, offset)) {
       if (!own.containsKey(entry.id)) {
         ledger
@@ -282,57 +267,12 @@ public final class GroupAudit {
             .require(
                 NAME,
                 entry.id,
-                topic
-                    .knownExcuse(entry)
-                    .or(
-                        () ->
-                            entry.offset < namesakeEnd
-                                ? Optional.of(Excuse.NAMESAKE)
-                                : Optional.empty()),
+                topic.knownExcuse(entry),
                 () ->
                     "%s is at offset %d, but has not processed %s"
                         .formatted(position.group, offset, entry));
       }
     }
-  }
-
-  /// The highest offset that a member may have reached in another topic of the same name, and
-  /// committed for this one.
-  private long namesakeEnd(Position position) {
-    long reached =
-        namesakes(ledger.topic(position.topicId))
-            .mapToLong(each -> maxOffset(new Position(position.group, each.id, position.partition)))
-            .max()
-            .orElse(0);
-    long committed =
-        sentCommits(position)
-            .filter(each -> each.mayBeForNamesake)
-            .mapToLong(each -> each.offset)
-            .max()
-            .orElse(0);
-    return Math.min(reached, committed);
-  }
-
-  /// An offset that a group has never passed. After what it has processed or committed, a member
-  /// moves over markers and removed records unseen, but not over a record that has to be there.
-  private long maxOffset(Position position) {
-    TopicLedger topic = ledger.topic(position.topicId);
-    LongStream read =
-        everProcessed.getOrDefault(position.group, Set.of()).stream()
-            .map(ledger::entry)
-            .filter(each -> each.topic == topic && each.partition == position.partition)
-            .mapToLong(each -> each.offset + 1);
-    LongStream sent =
-        commits.stream()
-            .filter(each -> each.position.equals(position))
-            .mapToLong(each -> each.offset);
-    long known = LongStream.concat(read, sent).max().orElse(0);
-    long end = topic.maxEnd(position.partition);
-    return topic.due(position.partition, known, end).stream()
-        .filter(each -> !topic.mayBeGone(each, ledger.latestMs()))
-        .mapToLong(each -> each.offset)
-        .min()
-        .orElse(end);
   }
 
   private Stream<TopicLedger> namesakes(TopicLedger topic) {

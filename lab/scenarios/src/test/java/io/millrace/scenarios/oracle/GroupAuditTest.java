@@ -82,14 +82,4 @@ final class GroupAuditTest {
     assertInvented(1);
     check(0);
   }
-
-  @Test
-  void aMemberMayBeAtTheStartOfATrimmedNamesake() {
-    history.writeNamesake(9).partition(0).trimmedTo = 4;
-    commit(position, 4);
-    commit(position, 5);
-
-    assertThatThrownBy(() -> check(5)).hasMessageContaining("has not processed");
-    check(4);
-  }
 }

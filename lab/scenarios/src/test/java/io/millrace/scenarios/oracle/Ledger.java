@@ -39,7 +39,6 @@ public final class Ledger {
 
   private ClusterImage watched = ClusterImage.EMPTY;
   private boolean isRewinding;
-  private long latestMs;
   private int firstIdAfterRewind;
 
   public Ledger(LongSupplier nanos) {
@@ -48,15 +47,6 @@ public final class Ledger {
 
   long nanos() {
     return nanos.getAsLong();
-  }
-
-  /// The latest time that any node had seen when a topic was last read.
-  long latestMs() {
-    return latestMs;
-  }
-
-  void noteTime(long nodeMs) {
-    latestMs = Math.max(latestMs, nodeMs);
   }
 
   public Excuses excuses() {

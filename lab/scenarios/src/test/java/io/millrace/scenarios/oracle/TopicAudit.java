@@ -50,7 +50,6 @@ public final class TopicAudit {
     this.ledger = ledger;
     this.topic = ledger.topic(contents.topicId);
     this.contents = contents;
-    ledger.noteTime(contents.latestMs);
     for (StoredRecord<String, String> record : contents.records) {
       Entry entry = ledger.entry(Entry.idOf(record));
       if (entry.isByName && entry.offset < 0 && entry.topic != topic) {

@@ -21,12 +21,9 @@ import java.util.stream.Stream;
 /// The records of one topic id, and the documented rules that may have removed some. A node may
 /// apply a setting long after it was changed, so a rule counts until the next audit.
 public final class TopicLedger {
-  /// Markers of transactions that have added a partition, but have sent no record to it.
-  private static final int EMPTY_TRANSACTIONS = 5;
-
   static final int MARKER_BYTES = 78;
 
-  /// Those of empty transactions, and those that a new coordinator repeats.
+  /// Markers of transactions that have sent no record, and those that a new coordinator repeats.
   private static final int EXTRA_MARKERS = 20;
 
   public final Uuid id;
@@ -254,14 +251,6 @@ public final class TopicLedger {
         .filter(each -> each.key.equals(entry.key) && (!each.isAborted || mayHaveLostMarker(each)));
   }
 
-  /// An offset that the end of a partition has never passed.
-  long maxEnd(int index) {
-    long highest = partition(index).holders.keySet().stream().reduce(-1L, Math::max);
-    long unplaced =
-        entries.stream().filter(each -> each.partition == index && each.offset < 0).count();
-    return highest + 1 + 2 * unplaced + EMPTY_TRANSACTIONS;
-  }
-
   /// The records in a range of offsets that the cluster has acknowledged or shown.
   List<Entry> due(int partition, long from, long to) {
     return entries.stream()
@@ -278,14 +267,6 @@ public final class TopicLedger {
   /// Why a record may be absent, as of the last audit.
   Optional<Excuse> knownExcuse(Entry entry) {
     return Optional.ofNullable(entry.excuse).or(() -> loss(entry));
-  }
-
-  /// Whether a record may be absent, also in a topic that was deleted before an audit could read
-  /// it.
-  boolean mayBeGone(Entry entry, long latestMs) {
-    return knownExcuse(entry).isPresent()
-        || expiry(entry, 0, latestMs).isPresent()
-        || mayBeCompacted(entry);
   }
 
   /// Whether compaction may have removed a record at any time.

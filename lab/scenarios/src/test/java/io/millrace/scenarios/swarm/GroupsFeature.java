@@ -57,9 +57,7 @@ final class GroupsFeature implements Feature {
       groups.add(group);
       long endNanos = world.nanos() + dice.millis(1_000, 8_000).toNanos();
       Tap protocol = group.equals("group0") ? ProductClients.CLASSIC_GROUPS : ProductClients.NEWEST;
-      Set<Uuid> topicIds = new TreeSet<>();
-      try (Client client =
-              world.site().connect(host, protocol, exchange -> watchCommits(exchange, topicIds));
+      try (Client client = world.site().connect(host, protocol, this::watchCommits);
           Subscription subscription =
               client
                   .topic(TOPIC)
@@ -77,9 +75,7 @@ final class GroupsFeature implements Feature {
     }
   }
 
-  /// @param topicIds the topics that have had the name at any node since the member started
-  private void watchCommits(Exchange exchange, Set<Uuid> topicIds) {
-    topicIds.addAll(world.site().topicIds(TOPIC));
+  private void watchCommits(Exchange exchange) {
     if (exchange.request() instanceof OffsetCommitRequest request) {
       Uuid topicId = world.image().topic(TOPIC).map(Topic::id).orElse(Uuid.ZERO);
       List<GroupAudit.Commit> commits =
@@ -95,10 +91,6 @@ final class GroupsFeature implements Feature {
       exchange.onAnswer(
           OffsetCommitResponse.class,
           response -> {
-            topicIds.addAll(world.site().topicIds(TOPIC));
-            if (topicIds.size() <= 1) {
-              commits.forEach(audit::onUnambiguous);
-            }
             if (isAccepted(response)) {
               long logEnd = world.site().logEnd(GroupAudit.TOPIC);
               commits.forEach(each -> audit.onAcknowledged(each, logEnd));

@@ -1,6 +1,5 @@
 package io.millrace.scenarios.swarm;
 
-import io.millrace.broker.BrokerServer;
 import io.millrace.broker.fixture.ClientWire;
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ProductClients;
@@ -15,12 +14,10 @@ import io.millrace.host.Net.Endpoint;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.SharedSettings;
-import io.millrace.metadata.Topic;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.TopicConfigs;
 import io.millrace.protocol.TopicPartition;
-import io.millrace.protocol.Uuid;
 import io.millrace.replication.HostedPartition;
 import io.millrace.scenarios.oracle.Metadata;
 import io.millrace.scenarios.oracle.Span;
@@ -132,17 +129,6 @@ final class Site implements Metadata {
   @Override
   public ClusterImage image() {
     return cluster.image();
-  }
-
-  /// The topics that a name stands for. A node that lags may still know a deleted one by it.
-  List<Uuid> topicIds(String name) {
-    Stream<ClusterImage> ofNodes =
-        cluster.nodes().stream()
-            .flatMap(node -> node.server().flatMap(BrokerServer::image).stream());
-    return Stream.concat(Stream.of(image()), ofNodes)
-        .flatMap(image -> image.topic(name).stream())
-        .map(Topic::id)
-        .toList();
   }
 
   SortedMap<String, String> settings() {
