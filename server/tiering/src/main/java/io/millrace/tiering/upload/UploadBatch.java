@@ -287,7 +287,12 @@ final class UploadBatch implements AutoCloseable {
                         each.producerId() == producer.producerId()
                             && each.firstOffset() <= first
                             && first <= each.lastOffset());
-    return !isUndone && (first >= archive.start() || log.hasProducer(producer.producerId()));
+    // A trim may have deleted only the beginning of a transaction, whose marker still has to abort
+    // the rest. The log of a restored cluster knows none of the producers in the store.
+    int batches = producer.batchCount();
+    long last = batches == 0 ? first : producer.lastOffsetAt(producer.slot(batches - 1));
+    boolean hasOpenRecords = first >= 0 && Math.max(first, last) >= archive.start();
+    return !isUndone && (hasOpenRecords || log.hasProducer(producer.producerId()));
   }
 
   private void copyExtents(Job job, PartitionArchive archive, ExtentWriter writer)
