@@ -73,12 +73,12 @@ final class TopicTest {
   void theFloorOfIdsSurvivesCompactionAndLeavesIds() throws SchemaException {
     MemoryRegistry before = new MemoryRegistry();
     before.register("a", MemoryRegistry.avro("a"));
-    before.append(StoreRecord.floor(IdFloor.after(before.state(), 7, 1)));
+    before.append(StoreRecord.floor(IdFloor.after(before.state(), 7, 1, 1)));
 
     MemoryRegistry after = before.compacted();
-    assertThat(after.state().floor()).isEqualTo(new IdFloor(7, 200_000, 0));
-    assertThat(after.register("b", MemoryRegistry.avro("b"))).isEqualTo(200_001);
-    after.append(StoreRecord.floor(IdFloor.after(after.state(), 8, 1_000_000)));
+    assertThat(after.state().floor()).isEqualTo(new IdFloor(7, 2_100_000, 0));
+    assertThat(after.register("b", MemoryRegistry.avro("b"))).isEqualTo(2_100_001);
+    after.append(StoreRecord.floor(IdFloor.after(after.state(), 8, 1_000_000, 2)));
     assertThat(after.register("c", MemoryRegistry.avro("c"))).isEqualTo(2_140_000_001);
   }
 }

@@ -18,6 +18,7 @@ import io.millrace.protocol.message.SchemaRegistryRequest;
 import io.millrace.protocol.message.SchemaRegistryResponse;
 import io.millrace.schema.model.Json;
 import io.millrace.simulator.SimulatedDisk;
+import io.millrace.storage.log.PartitionLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,17 +108,39 @@ final class RegistryIdsTest {
   void theIdOfADamagedRecordIsNotGivenAgain() {
     try (StoreCluster site = new StoreCluster(1)) {
       assertThat(register(site, "a")).isEqualTo(1);
-      site.pass(Duration.ofSeconds(2));
-      SimulatedDisk disk = site.cluster.node(1).host().disk();
-      Path segment = Path.of("/data0", TOPIC + "-0", "0".repeat(20) + ".log");
-      byte[] bytes = disk.content(segment).orElseThrow();
-      bytes[100] ^= 1;
-      disk.tamper(segment, Optional.of(bytes));
-      site.restart();
+      damage(site, "/data0");
 
-      assertThat(register(site, "b")).isEqualTo(200_001);
+      assertThat(register(site, "b")).isEqualTo(2_000_001);
       site.restart();
-      assertThat(register(site, "c")).isEqualTo(200_002);
+      assertThat(register(site, "c")).isEqualTo(2_000_002);
+    }
+  }
+
+  @Test
+  void aRestoreToATimeBeforeDamageGivesOtherIdsThanTheDamagedCluster() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      assertThat(register(site, "a")).isEqualTo(1);
+      site.awaitBackup();
+      long untilMs = site.host.clock().wallMs();
+      damage(site, "/data0");
+      assertThat(register(site, "b")).isEqualTo(2_000_001);
+
+      restore(site, untilMs);
+      assertThat(register(site, "c")).isEqualTo(2_100_001);
+    }
+  }
+
+  @Test
+  void damageThatTakesTheSkipOfARestoreSkipsAgain() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      assertThat(register(site, "a")).isEqualTo(1);
+      restore(site, -1);
+      assertThat(register(site, "b")).isEqualTo(2_100_001);
+      // Until the next checkpoint, the journal would restore the batch.
+      site.pass(Duration.ofSeconds(70));
+      damage(site, "/data1");
+
+      assertThat(register(site, "c")).isEqualTo(3_100_001);
     }
   }
 
@@ -127,15 +150,15 @@ final class RegistryIdsTest {
       assertThat(register(site, "a")).isEqualTo(1);
       restore(site, -1);
       assertThat(register(site, "a")).isEqualTo(1);
-      assertThat(register(site, "b")).isEqualTo(200_001);
+      assertThat(register(site, "b")).isEqualTo(2_100_001);
       site.restart();
       site.await(site.cluster::isWhole);
-      assertThat(register(site, "c")).isEqualTo(200_002);
-      assertThat(register(site, ":.new:d")).isEqualTo(200_001);
+      assertThat(register(site, "c")).isEqualTo(2_100_002);
+      assertThat(register(site, ":.new:d")).isEqualTo(2_100_001);
 
       restore(site, -1);
-      assertThat(register(site, "b")).isEqualTo(200_001);
-      assertThat(register(site, "e")).isEqualTo(500_001);
+      assertThat(register(site, "b")).isEqualTo(2_100_001);
+      assertThat(register(site, "e")).isEqualTo(5_200_001);
     }
   }
 
@@ -147,10 +170,10 @@ final class RegistryIdsTest {
       site.awaitBackup();
       long untilMs = site.host.clock().wallMs();
       site.pass(Duration.ofSeconds(1));
-      assertThat(register(site, "b")).isEqualTo(200_001);
+      assertThat(register(site, "b")).isEqualTo(2_100_001);
 
       restore(site, untilMs);
-      assertThat(register(site, "c")).isEqualTo(300_001);
+      assertThat(register(site, "c")).isEqualTo(3_200_001);
     }
   }
 
@@ -159,9 +182,23 @@ final class RegistryIdsTest {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create("plain", 1, 1, Map.of());
       restore(site, -1);
-      assertThat(register(site, "a")).isEqualTo(200_001);
-      assertThat(register(site, "b")).isEqualTo(200_002);
+      assertThat(register(site, "a")).isEqualTo(2_900_001);
+      assertThat(register(site, "b")).isEqualTo(2_900_002);
     }
+  }
+
+  /// Damages the last batch of the topic, and restarts the only node.
+  private static void damage(StoreCluster site, String directory) {
+    site.pass(Duration.ofSeconds(2));
+    var node = site.cluster.node(1);
+    PartitionLog log = site.log(node, TOPIC);
+    long base = log.view().segments().active().baseOffset();
+    SimulatedDisk disk = node.host().disk();
+    Path segment = Path.of(directory, TOPIC + "-0", "%020d.log".formatted(base));
+    byte[] bytes = disk.content(segment).orElseThrow();
+    bytes[bytes.length - 20] ^= 1;
+    disk.tamper(segment, Optional.of(bytes));
+    site.restart();
   }
 
   private static void restore(StoreCluster site, long untilMs) {

@@ -73,7 +73,7 @@ final class SchemaWriter {
       SchemaReplica.Position position = replica.current(topic, deadline);
       Optional<StoreRecord> floor =
           RestoredIds.floorFor(
-              position.state(), image, topic, partition.log().damage().lostOffsets());
+              position.state(), image, topic, partition.log().damage().lostOffsets(), end);
       RegistryState state =
           floor.isPresent() ? floor.get().applyTo(position.state()) : position.state();
       Outcome outcome = decision.apply(state);
