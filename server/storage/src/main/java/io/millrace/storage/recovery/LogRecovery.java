@@ -285,6 +285,13 @@ public final class LogRecovery {
       files.removeSnapshotsAbove(-1);
     }
     long end = segments.endOffset();
+    if (state != null
+        && state.offsets().end() < end
+        && segments.all().getFirst().baseOffset() == end) {
+      // Retention has deleted all records since the checkpoint, which may have had later epochs.
+      // With an earlier one, a follower would seem to have diverged from its leader.
+      epochs.forgetAll();
+    }
     epochs.truncateAt(end);
     epochs.startAt(start);
     if (files.removeSnapshotsAbove(end)) {

@@ -635,6 +635,28 @@ final class RecoveryTest {
   }
 
   @Test
+  void aLogThatRetentionEmptiedAfterItsCheckpointKnowsNoEpoch() throws IOException {
+    Path path = temporary.resolve("live");
+    copy = temporary.resolve("copy");
+    try (LogDirectory directory = Fixture.open(path)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      log.append(batch(1, 300, 0), 3, AppendOrigin.CLIENT);
+      log.flush();
+      directory.checkpoint();
+      log.append(batch(1, 300, 1), 4, AppendOrigin.CLIENT);
+      log.flush();
+      log.updateConfig(ConfigBuilder.from(CONFIG).retentionMs(1).build());
+      assertThat(log.reshaping().deleteExpired(1_000)).isOne();
+      Fixture.copy(path, copy);
+    }
+    try (LogDirectory directory = Fixture.open(copy)) {
+      PartitionLog log = Fixture.openLog(directory, CONFIG);
+      assertThat(log.logStartOffset()).isEqualTo(2);
+      assertThat(log.latestEpoch()).isEqualTo(-1);
+    }
+  }
+
+  @Test
   void epochsAreCollectedFromTheTail() throws IOException {
     Path path = temporary.resolve("live");
     copy = temporary.resolve("copy");
