@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.text.Terminal;
+import io.millrace.ops.cluster.ClusterOperations;
 import java.io.IOException;
 import picocli.CommandLine.Option;
 
@@ -21,9 +22,12 @@ final class Confirmation {
   }
 
   /// Returns whether the command may go on.
-  boolean confirm(Plan plan) throws IOException, InterruptedException {
+  boolean confirm(ClusterOperations client, Plan plan) throws IOException, InterruptedException {
     hasAsked = !isSure && Terminal.isCommandTyped();
     isDeclined = hasAsked && !Terminal.confirms("This will " + plan.describe() + ". Continue?");
+    if (hasAsked) {
+      client.closeIdleConnections();
+    }
     return !isDeclined;
   }
 

@@ -56,7 +56,7 @@ final class Drain extends AdminCommand {
       cancel(client, broker, out);
       return;
     }
-    if (!confirmation.confirm(() -> describe(client, retries(), broker))) {
+    if (!confirmation.confirm(client, () -> describe(client, retries(), broker))) {
       return;
     }
     if (!client.hasBalancer()) {

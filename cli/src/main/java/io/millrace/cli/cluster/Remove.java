@@ -66,23 +66,25 @@ final class Remove extends AdminCommand {
     }
     boolean needsDrain = broker.filter(each -> each.mode() != BrokerMode.REMOVED).isPresent();
     if (needsDrain) {
-      IntactCopies.require(client, node, out);
-      warnOfDeletedTopics(client, out);
+      checkDrain(client, out);
     }
-    if (!confirmation.confirm(
+    Confirmation.Plan plan =
         () ->
             broker.isPresent() || isInQuorum
                 ? describe(client, quorum, needsDrain)
                 : "unregister node %d, if it is a stopped controller: no broker or voter has this id"
-                    .formatted(node))) {
-      return;
-    }
-    if (confirmation.hasAsked()) {
-      requireSameNode(client, retries, broker, quorum);
-      if (needsDrain) {
-        IntactCopies.require(client, node, out);
+                    .formatted(node);
+    boolean hasNewWarning;
+    do {
+      if (!confirmation.confirm(client, plan)) {
+        return;
       }
-    }
+      if (!confirmation.hasAsked()) {
+        break;
+      }
+      requireSameNode(client, retries, broker, quorum);
+      hasNewWarning = needsDrain && checkDrain(client, out);
+    } while (hasNewWarning);
     boolean isBroker = needsDrain ? tryStartDrain(client, retries, out) : broker.isPresent();
     boolean isListed = isBroker || isInQuorum;
     // A controller whose vote was taken may have only its registration, which brokers do not list.
@@ -113,6 +115,13 @@ final class Remove extends AdminCommand {
     retries.run(() -> client.removeVoter(node));
     retries.run(() -> client.unregister(node));
     out.printf("node %d is removed%n", node);
+  }
+
+  /// Refuses a drain that would lose records. Returns whether it has named more deleted topics.
+  private boolean checkDrain(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
+    IntactCopies.require(client, node, out);
+    return warnOfDeletedTopics(client, out);
   }
 
   /// While the question was open, the node may have come back, or another may have taken its id.
@@ -196,7 +205,8 @@ final class Remove extends AdminCommand {
     }
   }
 
-  private void warnOfDeletedTopics(ClusterOperations client, PrintWriter out)
+  /// Returns whether there were any that no earlier warning has named.
+  private boolean warnOfDeletedTopics(ClusterOperations client, PrintWriter out)
       throws IOException, InterruptedException {
     List<String> names =
         retries().get(() -> deletedTopics(client)).stream()
@@ -211,6 +221,7 @@ final class Remove extends AdminCommand {
           names.size() > MAX_NAMES ? " and more ('millrace topic list --deleted')" : "");
       out.flush();
     }
+    return !names.isEmpty();
   }
 
   private static List<DeletedTopic> deletedTopics(ClusterOperations client) throws IOException {

@@ -106,7 +106,7 @@ final class NodeCommandsTest {
   }
 
   @Test
-  void removeSparesABrokerThatStartsWhileItAsks() throws Exception {
+  void removeAndDrainNoticeWhatChangesWhileTheyAsk() throws Exception {
     try (TestCluster cluster = TestCluster.millrace().create(folder)) {
       cluster.start();
       cluster.node(3).stop();
@@ -140,6 +140,25 @@ final class NodeCommandsTest {
               });
       assertThat(refused.exitCode()).as("%s", refused).isOne();
       assertThat(refused.out()).contains("node 3 has started");
+
+      Shell.Result askedAgain =
+          Question.confirmAfter(
+              shell, "cluster remove 3", () -> shell.run("millrace topic delete orders --yes"));
+      assertThat(askedAgain.exitCode()).as("%s", askedAgain).isOne();
+      assertThat(askedAgain.out()).containsSubsequence("[y/N]", "only replicas: orders", "[y/N]");
+      assertDone(shell.run("millrace topic undelete orders"), "orders");
+
+      Shell.Result drained =
+          Question.confirmAfter(
+              shell,
+              "cluster drain 3",
+              () -> {
+                cluster.node(1).stop();
+                cluster.start(1);
+                cluster.awaitWhole("orders");
+                return true;
+              });
+      assertDone(drained, "broker 3 holds nothing");
     }
   }
 

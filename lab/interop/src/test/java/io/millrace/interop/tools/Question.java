@@ -10,13 +10,14 @@ import java.util.concurrent.FutureTask;
 final class Question {
   private Question() {}
 
-  /// Starts `millrace` with these arguments, calls `meanwhile` once it has asked, and confirms.
+  /// Starts `millrace` with these arguments, calls `meanwhile` once it has asked, and confirms. It
+  /// declines a second question.
   static Shell.Result confirmAfter(Shell shell, String arguments, Callable<?> meanwhile)
       throws Exception {
     Path folder = Files.createTempDirectory(shell.folder(), "question");
     String line =
         """
-        { until [ -e confirm ]; do sleep 0.1; done; echo y; } |
+        { until [ -e confirm ]; do sleep 0.1; done; echo y; echo n; } |
           { SHELL=/bin/bash script -qec '"$LAUNCHER" %s' /dev/null; code=$?; touch confirm; exit $code; }
         """
             .formatted(arguments);

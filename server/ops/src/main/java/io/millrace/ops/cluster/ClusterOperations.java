@@ -122,6 +122,12 @@ public final class ClusterOperations {
     return other;
   }
 
+  /// Makes the next requests connect anew. After a pause, a broker may have closed its connection.
+  public void closeIdleConnections() {
+    long nanos = cluster.host().clock().nanos();
+    known.forEach(broker -> cluster.pool().closeIdle(broker, nanos));
+  }
+
   /// Whether a broker knows an API.
   public boolean has(ApiKey api) throws IOException {
     return versions().has(api);
