@@ -122,7 +122,7 @@ public final class ClusterOperations {
     return other;
   }
 
-  /// Makes the next requests connect anew. After a pause, a broker may have closed its connection.
+  /// Makes the next requests reconnect. A broker may have closed an idle connection during a pause.
   public void closeIdleConnections() {
     long nanos = cluster.host().clock().nanos();
     known.forEach(broker -> cluster.pool().closeIdle(broker, nanos));

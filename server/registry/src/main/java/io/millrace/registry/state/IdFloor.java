@@ -3,8 +3,8 @@ package io.millrace.registry.state;
 /// The ID above which all contexts give new IDs. A restore raises it: the cluster that was backed
 /// up may have given IDs after the restored time, and clients and records still have them.
 ///
-/// That cluster may also have raised its own floor, by a number of millions that nobody knows. So
-/// each generation of clusters has its own 100,000 IDs in every million: the first continues at
+/// That cluster may also have raised its own floor, and the backup does not show how far. So each
+/// generation of clusters has its own 100,000 IDs in every million: the first continues at
 /// 2,000,001 after damage, and the one that is restored from it at 2,100,001.
 ///
 /// @param restore identifies the restore that has raised it
