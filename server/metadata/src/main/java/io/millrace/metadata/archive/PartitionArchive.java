@@ -21,6 +21,7 @@ import java.util.Set;
 /// @param bytes the size of all batches
 /// @param completeMs the time after which its records are not backed up, because the topic was
 ///   deleted or by its settings; [#FOLLOWS_LOG] if they are
+/// @param compactedMs when a compacted log last replaced extents; -1 if that was never recorded
 public record PartitionArchive(
     long start,
     boolean isTiered,
@@ -28,7 +29,8 @@ public record PartitionArchive(
     List<Extent> extents,
     long bytes,
     Restored restored,
-    long completeMs) {
+    long completeMs,
+    long compactedMs) {
   public static final long FOLLOWS_LOG = Long.MAX_VALUE;
 
   public static final byte BACKUP = 0;
@@ -36,7 +38,8 @@ public record PartitionArchive(
 
   /// A partition that nothing is known of. Its first leader has no predecessor's records to upload.
   public static final PartitionArchive NONE =
-      new PartitionArchive(0, false, 0, List.of(), 0, new Restored(-1, -1, List.of()), FOLLOWS_LOG);
+      new PartitionArchive(
+          0, false, 0, List.of(), 0, new Restored(-1, -1, List.of()), FOLLOWS_LOG, -1);
 
   private static final int EXTENTS_PER_RECORD = 1_000;
 
@@ -128,7 +131,8 @@ public record PartitionArchive(
         List.copyOf(next),
         next.stream().mapToLong(Extent::bytes).sum(),
         traces,
-        change.completeMs() < 0 ? completeMs : change.completeMs());
+        change.completeMs() < 0 ? completeMs : change.completeMs(),
+        Math.max(compactedMs, change.compactedMs()));
   }
 
   /// Returns this archive with some extents skipped.
@@ -168,6 +172,7 @@ public record PartitionArchive(
             .nextOffset(restored.nextOffset)
             .undone(restored.undone)
             .completeMs(completeMs == FOLLOWS_LOG ? -1 : completeMs)
+            .compactedMs(compactedMs)
             .build());
     for (int i = EXTENTS_PER_RECORD; i < extents.size(); i += EXTENTS_PER_RECORD) {
       records.add(

@@ -1,11 +1,7 @@
 package io.millrace.tiering.restore;
 
-import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.Topic;
-import io.millrace.metadata.archive.PartitionArchive;
-import io.millrace.metadata.config.Config;
-import io.millrace.metadata.config.TopicConfigs;
-import io.millrace.metadata.config.TopicKeys;
 import io.millrace.metadata.record.ArchiveRecord;
 import io.millrace.tiering.backup.Manifest;
 import io.millrace.tiering.bucket.Bucket;
@@ -14,6 +10,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Names what a restore to a time lacks because it was deleted between that time and the chosen
 /// state of the backup, which is the first one after it.
@@ -53,58 +50,41 @@ record Meanwhile(Backup.Choice choice, State chosen, Findings findings) {
   }
 
   private void compare(State before) {
-    String remedy = "--until " + Instant.ofEpochMilli(before.manifest().name().restorableMs());
+    Instant earlier = Instant.ofEpochMilli(before.manifest().name().restorableMs());
     for (Topic topic : before.image().topics().all()) {
-      if (!choice.includes(topic.name())) {
-        continue;
-      }
-      if (!chosen.image().topics().isKept(topic.id())) {
+      if (choice.includes(topic.name()) && !chosen.image().topics().isKept(topic.id())) {
         findings.gap(
-            "Topic '%s' is not restored: it was deleted for good. The backup has it with %s"
-                .formatted(topic.name(), remedy));
-        continue;
+            "Topic '%s' is not restored: it was deleted for good. The backup has it with --until %s"
+                .formatted(topic.name(), earlier));
       }
-      Config config =
-          TopicConfigs.effective(
-              Backup.defaultsOf(before.image()),
-              before.image().config(ConfigResource.topic(topic.name())));
-      before
-          .image()
-          .archive()
-          .of(topic.id())
-          .forEach(
-              (index, then) -> {
-                PartitionArchive now = chosen.image().archive().of(topic.id(), index);
-                if (isTrimmed(then, now, config) || isCompacted(then, now, config)) {
-                  findings.gap(
-                      "Topic '%s' may lack records that were trimmed or compacted away after that time. The backup has them with %s"
-                          .formatted(topic.name(), remedy));
-                }
-              });
     }
+    if (chosen.writtenMs() <= choice.untilMs()) {
+      return;
+    }
+    // The earlier state does not know the topics that were created or undeleted since.
+    Removals removals = new Removals(before, chosen, choice.untilMs());
+    Stream.concat(chosen.image().topics().all().stream(), deletedLater())
+        .filter(topic -> choice.includes(topic.name()) && removals.mayAffect(topic.id()))
+        .forEach(
+            topic ->
+                findings.gap(
+                    "Topic '%s' may lack records that were trimmed or compacted away after that time. %s"
+                        .formatted(
+                            topic.name(),
+                            hasRecords(before, topic)
+                                ? "The backup has the topic as it was earlier with --until "
+                                    + earlier
+                                : "No earlier state of the backup has them")));
   }
 
-  /// Whether records are gone that the topic's retention would have kept.
-  private boolean isTrimmed(PartitionArchive then, PartitionArchive now, Config config) {
-    boolean deletes = config.get(TopicKeys.CLEANUP_POLICY).contains("delete");
-    long retentionMs = deletes ? config.get(TopicKeys.RETENTION_MS) : -1;
-    long retentionBytes = deletes ? config.get(TopicKeys.RETENTION_BYTES) : -1;
-    return now.start() > then.start()
-        && (retentionBytes < 0 || now.bytes() < retentionBytes / 2)
-        && then.extents().stream()
-            .filter(each -> each.bytes() > 0 && each.baseOffset() < now.start())
-            .anyMatch(
-                each ->
-                    retentionMs < 0 || chosen.writtenMs() - each.firstTimestamp() < retentionMs);
+  private Stream<Topic> deletedLater() {
+    return chosen.image().topics().trash().oldestFirst().stream()
+        .filter(each -> each.deletedMs() > choice.untilMs())
+        .map(DeletedTopic::topic);
   }
 
-  /// Whether later records may have replaced the wanted ones. A replacement begins with the first
-  /// extent.
-  private boolean isCompacted(PartitionArchive then, PartitionArchive now, Config config) {
-    return config.get(TopicKeys.CLEANUP_POLICY).contains("compact")
-        && !then.extents().isEmpty()
-        && !now.extents().isEmpty()
-        && now.extents().getFirst().stored().createdMs() > choice.untilMs()
-        && now.extents().stream().anyMatch(each -> each.maxTimestamp() > choice.untilMs());
+  private static boolean hasRecords(State state, Topic topic) {
+    return state.image().archive().of(topic.id()).values().stream()
+        .anyMatch(each -> each.bytes() > 0);
   }
 }

@@ -129,7 +129,8 @@ final class PartitionCut {
         kept,
         kept.stream().mapToLong(Extent::bytes).sum(),
         new PartitionArchive.Restored(end, nextOffset, undone),
-        PartitionArchive.FOLLOWS_LOG);
+        PartitionArchive.FOLLOWS_LOG,
+        -1);
   }
 
   private void addUndone(Extent extent, long end, List<Undone> undone)

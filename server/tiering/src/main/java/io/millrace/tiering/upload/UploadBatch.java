@@ -138,7 +138,11 @@ final class UploadBatch implements AutoCloseable {
     if (job.source() == Job.Source.REPAIR) {
       requireSameTransactions(archive.extents().get(archive.indexOf(job.from())), written.extent());
     }
-    done.add(new Done(Leadership.of(led).change(), written.extent(), written.index(), object));
+    PartitionArchiveRecord.Builder change = Leadership.of(led).change();
+    if (job.source() == Job.Source.COMPACTED) {
+      change.compactedMs(context.clock().wallMs());
+    }
+    done.add(new Done(change, written.extent(), written.index(), object));
     bytes += writer.bytes();
     if (isAlone) {
       finished.put(object, object.finish());

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -264,6 +265,48 @@ final class RestoreTruthTest {
       site.replace(1);
 
       assertGap(site.restore(untilMs), "trimmed or compacted away");
+    }
+  }
+
+  /// The state before the restored time knows neither the records nor the settings that matter.
+  @Test
+  void removalsBetweenTwoKeptStatesAreNamed() {
+    try (StoreCluster site =
+        new StoreCluster(
+            1, "backup.interval.ms", "10000", "remote.log.manager.task.interval.ms", "10000")) {
+      Map<String, String> deleting = new TreeMap<>(COMPACTED);
+      deleting.put("cleanup.policy", "delete");
+      List.of("trimmed", "switched", "reverted", "untouched")
+          .forEach(topic -> site.create(topic, 1, 1, deleting));
+      site.pass(Duration.ofMillis(630_000 - site.host.clock().wallMs() % 600_000));
+      site.create("young", 1, 1, COMPACTED);
+      site.create("youngTrimmed", 1, 1, deleting);
+      site.create("youngUntouched", 1, 1, deleting);
+      List.of("trimmed", "untouched", "youngTrimmed", "youngUntouched")
+          .forEach(topic -> site.write(topic, 0, 10));
+      List.of("switched", "reverted", "young").forEach(topic -> site.write(topic, 0, 1_000));
+      pass(site, 30);
+      long untilMs = site.host.clock().wallMs();
+      pass(site, 5);
+      for (String topic : List.of("trimmed", "youngTrimmed")) {
+        site.run(client -> client.admin().topics().trim(Map.of(new TopicPartition(topic, 0), 10L)));
+      }
+      site.set("switched", "cleanup.policy", "compact");
+      site.set("reverted", "cleanup.policy", "compact");
+      site.write("young", 1_000, 2_000);
+      pass(site, 120);
+      site.set("reverted", "cleanup.policy", "delete");
+      pass(site, 1_200);
+      site.replace(1);
+
+      RestoreClusterResponse response = site.restore(untilMs);
+      assertThat(response.isPartial()).isTrue();
+      assertThat(response.notes())
+          .filteredOn(note -> note.contains("trimmed or compacted away"))
+          .allMatch(note -> note.endsWith("No earlier state of the backup has them"))
+          .map(note -> note.substring("Topic '".length(), note.indexOf("' ")))
+          .containsExactlyInAnyOrder("trimmed", "youngTrimmed", "switched", "reverted", "young");
+      assertThat(site.read("untouched")).isEqualTo(StoreCluster.values(0, 10));
     }
   }
 
