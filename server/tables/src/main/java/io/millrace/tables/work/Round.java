@@ -171,7 +171,9 @@ final class Round implements Rows.Table {
       long missed = expired.pass(batches);
       take(index, batches, from, gaps.pass(batch, advance.of(index)), sink, slices);
       countExpired(partition.log(), missed);
-      if (isFirst) {
+      // The batch for a hole in the store has no epoch, so the next round would count from the same
+      // offset again.
+      if (isFirst && epoch >= 0) {
         countDifferences(partition.log(), before, epoch, from);
         isFirst = false;
       }
