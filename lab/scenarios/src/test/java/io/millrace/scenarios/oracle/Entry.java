@@ -57,6 +57,10 @@ public final class Entry {
   /// Why it may be absent from now on, whatever the settings become.
   @Nullable Excuse excuse;
 
+  /// Its excuse of compaction from before a rewind. The next audit checks that the rewind has not
+  /// taken the later record back.
+  @Nullable Excuse replacedBeforeRewind;
+
   /// Whether it may be gone while earlier records are there, as after compaction.
   boolean mayLeaveHole;
 
@@ -76,6 +80,10 @@ public final class Entry {
 
   /// Whether it belongs to a history that was given up with the disks, so that its offset is free.
   boolean isAbandoned;
+
+  /// Whether it was sent after the copy of the disks that were put back, so that it replaces
+  /// nothing.
+  boolean isUndone;
 
   Entry(
       int id,
@@ -143,6 +151,13 @@ public final class Entry {
             key,
             together.size() > 1 ? ", in a transaction of " + together.size() : "",
             dueNanos == NEVER ? "" : ", due since %.3f".formatted(dueNanos / 1e9));
+  }
+
+  void reconsiderReplacement() {
+    if (excuse == Excuse.COMPACTION || excuse == Excuse.REMOVED_SUCCESSOR) {
+      replacedBeforeRewind = excuse;
+      excuse = null;
+    }
   }
 
   void noteGap(Excuse excuse) {

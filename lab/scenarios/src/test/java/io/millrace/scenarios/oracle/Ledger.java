@@ -284,6 +284,9 @@ public final class Ledger {
 
   void release(Rewind rewind) {
     firstIdAfterRewind = size();
+    entries.stream()
+        .filter(each -> each.dueNanos < rewind.nanos())
+        .forEach(Entry::reconsiderReplacement);
     for (TopicLedger topic : topics.values()) {
       topic.partitions().forEach(each -> each.closeCuts(nanos()));
       topic.entries.stream()
@@ -294,6 +297,8 @@ public final class Ledger {
     for (Entry entry : entries) {
       boolean isKept = entry.dueNanos < rewind.nanos();
       entry.isAbandoned |= !isKept && !rewind.isRestore();
+      entry.isUndone |=
+          !rewind.isRestore() && entry.offset >= 0 && entry.sentNanos >= rewind.latestNanos();
       entry.isReleased |= !isKept && entry.dueNanos != Entry.NEVER;
       entry.dueNanos = isKept ? nanos() : Entry.NEVER;
     }

@@ -52,7 +52,7 @@ public record RestoreNotes(List<String> lines, Ranges restored) {
             || has("The backup's history begins")
             || has("What was deleted shortly after");
     return warnsOfCompaction
-            && topic.mayCompact()
+            && topic.mayReplace(entry)
             && topic.successors(entry).anyMatch(each -> each.dueNanos >= horizonNanos)
         ? Optional.of(Excuse.COMPACTED_BEFORE_RESTORE)
         : Optional.empty();

@@ -95,6 +95,7 @@ public final class TopicAudit {
       if (entry.topic == topic && (mayBeDue || present.contains(entry))) {
         entry.excuse = removal(entry).orElse(null);
         entry.mayLeaveHole = mayLeaveHole(entry);
+        entry.replacedBeforeRewind = null;
         entry.wasPresent = present.contains(entry);
       }
     }
@@ -268,7 +269,7 @@ public final class TopicAudit {
 
   /// @param mayBeRemoved whether a rule may have removed a later record of the same key
   private Optional<Excuse> replacement(Entry entry, Predicate<Entry> mayBeRemoved) {
-    if (!topic.mayCompact()) {
+    if (!topic.mayReplace(entry)) {
       return Optional.empty();
     }
     if (hasPresentSuccessor(entry)) {

@@ -180,8 +180,8 @@ public final class TopicLedger {
     retentionBytes = Long.MAX_VALUE;
   }
 
-  boolean mayCompact() {
-    return mayCompact;
+  boolean mayReplace(Entry entry) {
+    return mayCompact || entry.replacedBeforeRewind != null;
   }
 
   /// Whether the topic has ever had the policy `compact`.
@@ -248,6 +248,7 @@ public final class TopicLedger {
   /// The records that may have replaced one.
   Stream<Entry> successors(Entry entry) {
     return later(entry)
+        .filter(each -> !each.isUndone)
         .filter(each -> each.key.equals(entry.key) && (!each.isAborted || mayHaveLostMarker(each)));
   }
 
@@ -266,7 +267,9 @@ public final class TopicLedger {
 
   /// Why a record may be absent, as of the last audit.
   Optional<Excuse> knownExcuse(Entry entry) {
-    return Optional.ofNullable(entry.excuse).or(() -> loss(entry));
+    return Optional.ofNullable(entry.excuse)
+        .or(() -> Optional.ofNullable(entry.replacedBeforeRewind))
+        .or(() -> loss(entry));
   }
 
   /// Whether compaction may have removed a record at any time.

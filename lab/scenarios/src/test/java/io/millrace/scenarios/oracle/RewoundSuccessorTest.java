@@ -1,0 +1,55 @@
+package io.millrace.scenarios.oracle;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A record that a rewind has taken back is no excuse for the loss of its key's earlier value.
+final class RewoundSuccessorTest {
+  private final SmallHistory history = new SmallHistory();
+
+  @BeforeEach
+  void writeKeys() {
+    history.write("b", "a", "c");
+    history.set("cleanup.policy", "compact");
+  }
+
+  @Test
+  void aRestoreWithoutAWarningMustHaveTheEarlierValue() {
+    history.write("a");
+    history.without().settle();
+    history.ledger.release(history.restoreBefore(3, 3));
+
+    assertEarlierValueIsMissed();
+  }
+
+  @Test
+  void theEarlierValueMustStayAfterDisksWerePutBack() {
+    history.write("a");
+    history.without().settle();
+    putBackDisks();
+
+    assertEarlierValueIsMissed();
+  }
+
+  @Test
+  void aTombstoneThatTheDisksNeverHadRemovesNothing() {
+    history.set("delete.retention.ms", "500");
+    history.write("-a");
+    putBackDisks();
+
+    assertEarlierValueIsMissed();
+  }
+
+  private void putBackDisks() {
+    long nanos = history.at(3).sentNanos;
+    history.ledger.release(new Rewind(nanos, nanos, false, RestoreNotes.NONE));
+    history.without(3).settle();
+  }
+
+  private void assertEarlierValueIsMissed() {
+    assertThatThrownBy(() -> history.without(1, 3).settle())
+        .hasMessageContaining("is lost, and nothing has reported that");
+  }
+}
