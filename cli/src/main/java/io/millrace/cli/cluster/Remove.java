@@ -57,34 +57,15 @@ final class Remove extends AdminCommand {
     client.discoverBrokers();
     Optional<BrokerState> broker = BrokerState.find(client, retries, node);
     DescribeQuorumResponse.PartitionData quorum = retries.get(() -> quorum(client));
-    boolean isVoter = replica(quorum.currentVoters()).isPresent();
-    boolean isInQuorum = isInQuorum(quorum);
-    if (isVoter && quorum.currentVoters().size() == 1) {
-      throw new IOException(
-          "node %d is the only voter: add another with 'millrace cluster add-voter' first"
-              .formatted(node));
-    }
+    boolean isInQuorum = inQuorum(quorum).isPresent();
+    requireOtherVoter(quorum);
     boolean needsDrain = broker.filter(each -> each.mode() != BrokerMode.REMOVED).isPresent();
     if (needsDrain) {
       checkDrain(client, out);
     }
-    Confirmation.Plan plan =
-        () ->
-            broker.isPresent() || isInQuorum
-                ? describe(client, quorum, needsDrain)
-                : "unregister node %d, if it is a stopped controller: no broker or voter has this id"
-                    .formatted(node);
-    boolean hasNewWarning;
-    do {
-      if (!confirmation.confirm(client, plan)) {
-        return;
-      }
-      if (!confirmation.hasAsked()) {
-        break;
-      }
-      requireSameNode(client, retries, broker, quorum);
-      hasNewWarning = needsDrain && checkDrain(client, out);
-    } while (hasNewWarning);
+    if (!confirm(client, broker, quorum, needsDrain, out)) {
+      return;
+    }
     boolean isBroker = needsDrain ? tryStartDrain(client, retries, out) : broker.isPresent();
     boolean isListed = isBroker || isInQuorum;
     // A controller whose vote was taken may have only its registration, which brokers do not list.
@@ -117,6 +98,52 @@ final class Remove extends AdminCommand {
     out.printf("node %d is removed%n", node);
   }
 
+  /// Asks again for as long as what the last question has said no longer holds.
+  private boolean confirm(
+      ClusterOperations client,
+      Optional<BrokerState> broker,
+      DescribeQuorumResponse.PartitionData quorum,
+      boolean needsDrain,
+      PrintWriter out)
+      throws IOException, InterruptedException {
+    Confirmation.Plan plan =
+        () ->
+            broker.isPresent() || inQuorum(quorum).isPresent()
+                ? describe(client, quorum, needsDrain)
+                : "unregister node %d, if it is a stopped controller: no broker or voter has this id"
+                    .formatted(node);
+    if (!confirmation.confirm(client, plan)) {
+      return false;
+    }
+    if (!confirmation.hasAsked()) {
+      return true;
+    }
+    DescribeQuorumResponse.PartitionData later = retries().get(() -> quorum(client));
+    requireSameNode(broker, quorum, BrokerState.find(client, retries(), node), later);
+    requireOtherVoter(later);
+    boolean hasNewWarning = needsDrain && checkDrain(client, out);
+    boolean leavesOtherVoters =
+        replica(later.currentVoters()).isPresent()
+            && !otherVoters(later).equals(otherVoters(quorum));
+    return !(hasNewWarning || leavesOtherVoters) || confirm(client, broker, later, needsDrain, out);
+  }
+
+  private void requireOtherVoter(DescribeQuorumResponse.PartitionData quorum) throws IOException {
+    if (replica(quorum.currentVoters()).isPresent() && otherVoters(quorum).isEmpty()) {
+      throw new IOException(
+          "node %d is the only voter: add another with 'millrace cluster add-voter' first"
+              .formatted(node));
+    }
+  }
+
+  private List<Integer> otherVoters(DescribeQuorumResponse.PartitionData quorum) {
+    return quorum.currentVoters().stream()
+        .map(DescribeQuorumResponse.ReplicaState::replicaId)
+        .filter(id -> id != node)
+        .sorted()
+        .toList();
+  }
+
   /// Refuses a drain that would lose records. Returns whether it has named more deleted topics.
   private boolean checkDrain(ClusterOperations client, PrintWriter out)
       throws IOException, InterruptedException {
@@ -126,21 +153,24 @@ final class Remove extends AdminCommand {
 
   /// While the question was open, the node may have come back, or another may have taken its id.
   private void requireSameNode(
-      ClusterOperations client,
-      Retries retries,
       Optional<BrokerState> broker,
-      DescribeQuorumResponse.PartitionData quorum)
-      throws IOException, InterruptedException {
-    Optional<BrokerState> now = BrokerState.find(client, retries, node);
+      DescribeQuorumResponse.PartitionData quorum,
+      Optional<BrokerState> now,
+      DescribeQuorumResponse.PartitionData later)
+      throws IOException {
     if (broker.isEmpty() && now.isPresent()) {
       throw changed("has registered as a broker");
     }
-    DescribeQuorumResponse.PartitionData later = retries.get(() -> quorum(client));
     if (!isUp(broker, quorum) && isUp(now, later)) {
       throw changed("has started");
     }
-    if (broker.isEmpty() && !isInQuorum(quorum) && isInQuorum(later)) {
+    if (broker.isEmpty() && inQuorum(quorum).isEmpty() && inQuorum(later).isPresent()) {
       throw changed("has joined the quorum");
+    }
+    Optional<String> address = broker.flatMap(BrokerState::address);
+    if (address.isPresent()
+        && !now.flatMap(BrokerState::address).or(() -> address).equals(address)) {
+      throw changed("has got another address");
     }
     Optional<Uuid> directory = voterDirectory(quorum);
     if (directory.isPresent() && !voterDirectory(later).or(() -> directory).equals(directory)) {
@@ -154,8 +184,9 @@ final class Remove extends AdminCommand {
             .formatted(node, how, node));
   }
 
-  private boolean isInQuorum(DescribeQuorumResponse.PartitionData quorum) {
-    return replica(quorum.currentVoters()).or(() -> replica(quorum.observers())).isPresent();
+  private Optional<DescribeQuorumResponse.ReplicaState> inQuorum(
+      DescribeQuorumResponse.PartitionData quorum) {
+    return replica(quorum.currentVoters()).or(() -> replica(quorum.observers()));
   }
 
   private boolean isUp(Optional<BrokerState> broker, DescribeQuorumResponse.PartitionData quorum) {
@@ -163,8 +194,7 @@ final class Remove extends AdminCommand {
       return !broker.get().isFenced();
     }
     return quorum.leaderId() == node
-        || replica(quorum.currentVoters())
-            .or(() -> replica(quorum.observers()))
+        || inQuorum(quorum)
             .filter(each -> VoterSilence.millis(quorum, each) < SILENCE_MS)
             .isPresent();
   }

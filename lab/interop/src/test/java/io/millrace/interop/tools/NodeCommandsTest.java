@@ -159,6 +159,12 @@ final class NodeCommandsTest {
                 return true;
               });
       assertDone(drained, "broker 3 holds nothing");
+
+      askedAgain =
+          Question.confirmAfter(
+              shell, "cluster remove 3", () -> shell.run("millrace cluster remove-voter 2").good());
+      assertThat(askedAgain.exitCode()).as("%s", askedAgain).isOne();
+      assertThat(askedAgain.out()).containsSubsequence("voters left: 2", "voters left: 1", "[y/N]");
     }
   }
 
