@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 record TestJobs(Project project, Options options, Path logs) {
   private static final String SUREFIRE =
       "build/plugins/plugin[artifactId='maven-surefire-plugin']/configuration/";
+  private static final String RULES = "build/rules";
   private static final Pattern TEST_FILE = Pattern.compile(".*(Test|IT)\\.java");
 
   private static final Pattern TEST_METHOD =
@@ -95,6 +96,10 @@ record TestJobs(Project project, Options options, Path logs) {
         }
       }
       classes.removeIf(each -> patterns.stream().noneMatch(pattern -> pattern.matches(each.name)));
+    } else if (options.part().equals("module")
+        && classes.stream().noneMatch(each -> each.module.name().equals(RULES))) {
+      // It finds the tests that JUnit would pass over, such as those of a static nested class.
+      classes.add(new TestClass(project.module(RULES), "LayoutTest", 0));
     }
     return classes;
   }
