@@ -85,7 +85,7 @@ final class NodeWeb {
         endpoints.add(socket.endpoint());
       } catch (IOException e) {
         LOG.warn(
-            "No metrics and health checks over HTTP: {}. Set {} to another address, or to none",
+            "No metrics and health checks over HTTP: {}. Set {} to another address, or leave it empty",
             e.getMessage(),
             BrokerKeys.HTTP_LISTENERS);
       }
