@@ -21,7 +21,8 @@ import java.util.Set;
 /// @param bytes the size of all batches
 /// @param completeMs the time after which its records are not backed up, because the topic was
 ///   deleted or by its settings; [#FOLLOWS_LOG] if they are
-/// @param compactedMs when a compacted log last replaced extents; -1 if that was never recorded
+/// @param compactedMs when a compacted log last replaced or added extents; -1 if that was never
+///   recorded
 public record PartitionArchive(
     long start,
     boolean isTiered,

@@ -107,7 +107,7 @@ public final class Backup implements Closeable {
     image = chosen.image();
     writtenMs = chosen.writtenMs();
     if (choice.untilMs >= 0) {
-      new Meanwhile(choice, chosen, findings)
+      new Meanwhile(choice, chosen, findings, this)
           .report(all.subList(0, all.indexOf(chosen.manifest())), buckets.own());
     }
     OpenLoss.in(image).stream()

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// Names what a restore to a time lacks because it was deleted between that time and the chosen
 /// state of the backup, which is the first one after it.
-record Meanwhile(Backup.Choice choice, State chosen, Findings findings) {
+record Meanwhile(Backup.Choice choice, State chosen, Findings findings, Backup backup) {
   /// @param earlier the states before the chosen one, the oldest first
   void report(List<Manifest> earlier, Bucket bucket) throws IOException, InterruptedException {
     List<Manifest> candidates =
@@ -49,7 +49,7 @@ record Meanwhile(Backup.Choice choice, State chosen, Findings findings) {
     }
   }
 
-  private void compare(State before) {
+  private void compare(State before) throws InterruptedException {
     Instant earlier = Instant.ofEpochMilli(before.manifest().name().restorableMs());
     for (Topic topic : before.image().topics().all()) {
       if (choice.includes(topic.name()) && !chosen.image().topics().isKept(topic.id())) {
@@ -62,19 +62,19 @@ record Meanwhile(Backup.Choice choice, State chosen, Findings findings) {
       return;
     }
     // The earlier state does not know the topics that were created or undeleted since.
-    Removals removals = new Removals(before, chosen, choice.untilMs());
-    Stream.concat(chosen.image().topics().all().stream(), deletedLater())
-        .filter(topic -> choice.includes(topic.name()) && removals.mayAffect(topic.id()))
-        .forEach(
-            topic ->
-                findings.gap(
-                    "Topic '%s' may lack records that were trimmed or compacted away after that time. %s"
-                        .formatted(
-                            topic.name(),
-                            hasRecords(before, topic)
-                                ? "The backup has the topic as it was earlier with --until "
-                                    + earlier
-                                : "No earlier state of the backup has them")));
+    Removals removals = new Removals(before, chosen, choice.untilMs(), backup);
+    for (Topic topic :
+        Stream.concat(chosen.image().topics().all().stream(), deletedLater()).toList()) {
+      if (choice.includes(topic.name()) && removals.mayAffect(topic.id())) {
+        findings.gap(
+            "Topic '%s' may lack records that were trimmed or compacted away after that time. %s"
+                .formatted(
+                    topic.name(),
+                    hasRecords(before, topic)
+                        ? "The backup has the topic as it was earlier with --until " + earlier
+                        : "No earlier state of the backup has them"));
+      }
+    }
   }
 
   private Stream<Topic> deletedLater() {

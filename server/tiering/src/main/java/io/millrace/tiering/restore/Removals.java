@@ -9,6 +9,8 @@ import io.millrace.metadata.config.TopicConfigs;
 import io.millrace.metadata.config.TopicKeys;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.protocol.Uuid;
+import io.millrace.tiering.read.ArchivedLog;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,22 +21,26 @@ import java.util.stream.Stream;
 ///
 /// @param before the last state before the restored time
 /// @param chosen the state that is restored
-record Removals(State before, State chosen, long untilMs) {
-  boolean mayAffect(Uuid topicId) {
+record Removals(State before, State chosen, long untilMs, Backup backup) {
+  boolean mayAffect(Uuid topicId) throws InterruptedException {
     Optional<Config> earlier = settings(before.image(), topicId);
     List<Config> known =
         Stream.concat(earlier.stream(), settings(chosen.image(), topicId).stream()).toList();
     boolean isNew = earlier.isEmpty();
-    return chosen.image().archive().of(topicId).entrySet().stream()
-        .anyMatch(
-            partition -> {
-              PartitionArchive then = before.image().archive().of(topicId, partition.getKey());
-              PartitionArchive now = partition.getValue();
-              // A new topic may have had any settings at the restored time.
-              return (now.start() > then.start()
-                      && (isNew || known.stream().anyMatch(each -> wouldRetain(each, then, now))))
-                  || isCompacted(now, known, isNew);
-            });
+    for (var partition : chosen.image().archive().of(topicId).entrySet()) {
+      PartitionArchive then = before.image().archive().of(topicId, partition.getKey());
+      PartitionArchive now = partition.getValue();
+      if (isCompacted(now, known, isNew)) {
+        return true;
+      }
+      for (Config each : known) {
+        // A new topic may have had any settings at the restored time.
+        if (now.start() > then.start() && (isNew || wouldRetain(each, then, now))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static Optional<Config> settings(ClusterImage image, Uuid topicId) {
@@ -46,16 +52,31 @@ record Removals(State before, State chosen, long untilMs) {
   }
 
   /// Whether retention would have kept any of the records below the new start.
-  private boolean wouldRetain(Config config, PartitionArchive then, PartitionArchive now) {
+  private boolean wouldRetain(Config config, PartitionArchive then, PartitionArchive now)
+      throws InterruptedException {
     boolean deletes = config.get(TopicKeys.CLEANUP_POLICY).contains("delete");
     long retentionMs = deletes ? config.get(TopicKeys.RETENTION_MS) : -1;
     long retentionBytes = deletes ? config.get(TopicKeys.RETENTION_BYTES) : -1;
     return (retentionBytes < 0 || now.bytes() < retentionBytes)
-        && removedTimestamps(then, now)
-            .anyMatch(ms -> retentionMs < 0 || ms < 0 || chosen.writtenMs() - ms < retentionMs);
+        && (removedTimestamps(then, now)
+                .anyMatch(ms -> retentionMs < 0 || ms < 0 || chosen.writtenMs() - ms < retentionMs)
+            || (retentionMs >= 0
+                && hasRecordSince(then, chosen.writtenMs() - retentionMs + 1, now.start())));
   }
 
-  /// The latest timestamp that is known or possible in each removed range.
+  /// The new start may lie inside an extent, of which the catalog does not say where its expired
+  /// records end.
+  private boolean hasRecordSince(PartitionArchive archive, long timestamp, long bound)
+      throws InterruptedException {
+    ArchivedLog log = new ArchivedLog(archive, backup.downloads());
+    try {
+      return backup.await(() -> log.offsetForTimestamp(Math.max(0, timestamp), bound)).isPresent();
+    } catch (IOException _) {
+      return true;
+    }
+  }
+
+  /// The latest timestamp that the catalog has of each removed range.
   private Stream<Long> removedTimestamps(PartitionArchive then, PartitionArchive now) {
     Stream<Long> uploaded =
         then.extents().stream()

@@ -3,6 +3,7 @@ package io.millrace.tiering.restore;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.DeletedTopic;
+import io.millrace.metadata.Deletion;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.archive.PartitionArchive;
@@ -14,6 +15,7 @@ import io.millrace.tiering.backup.TopicDefaults;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -147,19 +149,22 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
   /// The wanted topics, without their partitions yet.
   private static List<RestoredTopic> choose(Backup backup) throws IOException {
     ClusterImage image = backup.image();
-    Map<String, RestoredTopic> byName = new TreeMap<>();
-    for (Topic each : image.topics().all()) {
-      byName.put(
-          each.name(),
-          new RestoredTopic(each, image.config(ConfigResource.topic(each.name())), List.of()));
-    }
-    // At the wanted time, a name belonged to the topic that was the next to be deleted.
     long untilMs = backup.choice().untilMs();
-    for (DeletedTopic each : List.copyOf(image.topics().trash().oldestFirst()).reversed()) {
+    List<RestoredTopic> candidates = new ArrayList<>();
+    for (DeletedTopic each : image.topics().trash().oldestFirst()) {
       if (untilMs >= 0 && each.deletedMs() > untilMs) {
-        byName.put(each.name(), new RestoredTopic(each.topic(), each.settings(), List.of()));
+        candidates.add(new RestoredTopic(each.topic(), each.settings(), List.of()));
       }
     }
+    for (Topic each : image.topics().all()) {
+      candidates.add(
+          new RestoredTopic(each, image.config(ConfigResource.topic(each.name())), List.of()));
+    }
+    // At the wanted time, a name belonged to the topic that was the next to be deleted. That one
+    // may have been undeleted since.
+    candidates.sort(Comparator.comparingLong(each -> nextDeletionMs(image, each.topic, untilMs)));
+    Map<String, RestoredTopic> byName = new TreeMap<>();
+    candidates.forEach(each -> byName.putIfAbsent(each.topic.name(), each));
     byName.keySet().removeIf(TopicNames::isInternal);
     Set<String> wanted = backup.choice().topics();
     for (String name : wanted) {
@@ -172,6 +177,14 @@ public record RestorePlan(List<RestoredTopic> topics, List<RestoredOffset> offse
     return byName.values().stream()
         .filter(each -> wanted.isEmpty() || wanted.contains(each.topic.name()))
         .toList();
+  }
+
+  private static long nextDeletionMs(ClusterImage image, Topic topic, long afterMs) {
+    return image.topics().trash().deletionsOf(topic.id()).stream()
+        .filter(each -> each.key().name().equals(topic.name()) && each.deletedMs() > afterMs)
+        .mapToLong(Deletion::deletedMs)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
   private static long assignedIn(ClusterImage image, Topic topic, int index) {

@@ -139,7 +139,9 @@ final class UploadBatch implements AutoCloseable {
       requireSameTransactions(archive.extents().get(archive.indexOf(job.from())), written.extent());
     }
     PartitionArchiveRecord.Builder change = Leadership.of(led).change();
-    if (job.source() == Job.Source.COMPACTED) {
+    // While the backup stands still, compaction overtakes it.
+    if (job.source() == Job.Source.COMPACTED
+        || (job.source() == Job.Source.APPEND && job.from() < log.reshaping().compactedTo())) {
       change.compactedMs(context.clock().wallMs());
     }
     done.add(new Done(change, written.extent(), written.index(), object));

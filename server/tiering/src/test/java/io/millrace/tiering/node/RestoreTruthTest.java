@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.StoreCluster;
 import io.millrace.client.internal.access.Machinery;
+import io.millrace.client.record.NewRecord;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -307,6 +308,79 @@ final class RestoreTruthTest {
           .map(note -> note.substring("Topic '".length(), note.indexOf("' ")))
           .containsExactlyInAnyOrder("trimmed", "youngTrimmed", "switched", "reverted", "young");
       assertThat(site.read("untouched")).isEqualTo(StoreCluster.values(0, 10));
+    }
+  }
+
+  /// Begins a period of ten minutes, of which only the first state will be kept.
+  private static void beginPeriod(StoreCluster site) {
+    site.pass(Duration.ofMillis(630_000 - site.host.clock().wallMs() % 600_000));
+  }
+
+  private static StoreCluster quietSite() {
+    return new StoreCluster(
+        1, "backup.interval.ms", "10000", "remote.log.manager.task.interval.ms", "10000");
+  }
+
+  @Test
+  void anUndeletedTopicIsRestoredInsteadOfItsNamesake() {
+    try (StoreCluster site = quietSite()) {
+      beginPeriod(site);
+      long untilMs = writeTen(site, Map.of());
+      site.run(client -> client.admin().topics().delete("plain"));
+      pass(site, 1);
+      var original = site.ask(client -> client.admin().topics().listDeleted().getFirst());
+      site.create("plain", 1, 1, Map.of());
+      site.run(client -> client.admin().topics().delete("plain"));
+      site.run(client -> client.admin().topics().undelete(original, "plain"));
+      pass(site, 1_200);
+      site.replace(1);
+
+      site.restore(untilMs);
+      assertThat(site.read("plain")).isEqualTo(StoreCluster.values(0, 10));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 9})
+  void aTrimInsideAnExtentIsNamedUnlessItsRecordsHadExpired(long start) {
+    try (StoreCluster site = quietSite()) {
+      site.create("plain", 1, 1, Map.of("retention.ms", "604800000", "segment.ms", "6048000000"));
+      site.awaitBackup();
+      Instant old = Instant.ofEpochMilli(site.host.clock().wallMs()).minus(Duration.ofDays(8));
+      site.run(
+          client ->
+              client.topic("plain").send(NewRecord.<String, String>of("a", "").withTime(old)));
+      site.write("plain", 1, 10);
+      assertThat(site.archive("plain").extents()).isEmpty();
+      beginPeriod(site);
+      pass(site, 30);
+      long untilMs = site.host.clock().wallMs();
+      pass(site, 5);
+      site.run(client -> client.admin().topics().trim(Map.of(PLAIN, start)));
+      pass(site, 1_200);
+      site.replace(1);
+
+      assertThat(site.restore(untilMs).isPartial()).isEqualTo(start > 1);
+    }
+  }
+
+  @Test
+  void compactionDuringAnOutageOfTheStoreIsNamed() {
+    try (StoreCluster site = quietSite()) {
+      writeTen(site, COMPACTED);
+      site.cluster.nodes().forEach(node -> site.store.faults().cutOff(node.host()));
+      site.write("plain", 10, 20);
+      pass(site, 3);
+      long untilMs = site.host.clock().wallMs();
+      for (int i = 1; i <= 15; i++) {
+        pass(site, 60);
+        site.write("plain", 20 * i, 20 * i + 20);
+      }
+      site.store.faults().heal();
+      pass(site, 90);
+      site.replace(1);
+
+      assertGap(site.restore(untilMs), "trimmed or compacted away");
     }
   }
 
