@@ -22,6 +22,17 @@ import java.util.stream.Stream;
 /// @param before the last state before the restored time
 /// @param chosen the state that is restored
 record Removals(State before, State chosen, long untilMs, Backup backup) {
+  /// Whether any records were removed between the two states, whatever the cause.
+  boolean hasAny(Uuid topicId) {
+    return chosen.image().archive().of(topicId).entrySet().stream()
+        .anyMatch(
+            each ->
+                each.getValue().compactedMs() > untilMs
+                    || each.getValue().start()
+                        > before.image().archive().of(topicId, each.getKey()).start());
+  }
+
+  /// Whether records may be gone that the topic's settings would have kept.
   boolean mayAffect(Uuid topicId) throws InterruptedException {
     Optional<Config> earlier = settings(before.image(), topicId);
     List<Config> known =

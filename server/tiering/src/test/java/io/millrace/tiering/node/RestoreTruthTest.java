@@ -254,9 +254,7 @@ final class RestoreTruthTest {
 
   @Test
   void aTrimBeforeTheNextKeptStateIsNamed() {
-    try (StoreCluster site =
-        new StoreCluster(
-            1, "backup.interval.ms", "10000", "remote.log.manager.task.interval.ms", "10000")) {
+    try (StoreCluster site = quietSite()) {
       writeTen(site, Map.of());
       pass(site, 620);
       long untilMs = site.host.clock().wallMs();
@@ -272,14 +270,12 @@ final class RestoreTruthTest {
   /// The state before the restored time knows neither the records nor the settings that matter.
   @Test
   void removalsBetweenTwoKeptStatesAreNamed() {
-    try (StoreCluster site =
-        new StoreCluster(
-            1, "backup.interval.ms", "10000", "remote.log.manager.task.interval.ms", "10000")) {
+    try (StoreCluster site = quietSite()) {
       Map<String, String> deleting = new TreeMap<>(COMPACTED);
       deleting.put("cleanup.policy", "delete");
       List.of("trimmed", "switched", "reverted", "untouched")
           .forEach(topic -> site.create(topic, 1, 1, deleting));
-      site.pass(Duration.ofMillis(630_000 - site.host.clock().wallMs() % 600_000));
+      beginPeriod(site);
       site.create("young", 1, 1, COMPACTED);
       site.create("youngTrimmed", 1, 1, deleting);
       site.create("youngUntouched", 1, 1, deleting);
@@ -360,7 +356,12 @@ final class RestoreTruthTest {
       pass(site, 1_200);
       site.replace(1);
 
-      assertThat(site.restore(untilMs).isPartial()).isEqualTo(start > 1);
+      RestoreClusterResponse response = site.restore(untilMs);
+      assertThat(response.isPartial()).isEqualTo(start > 1);
+      assertThat(response.notes())
+          .anyMatch(
+              note -> note.contains(start > 1 ? "'plain' may lack" : "Old records of 'plain'"))
+          .anyMatch(note -> note.contains("deleted for good before"));
     }
   }
 
