@@ -133,6 +133,10 @@ final class QuorumRpc implements RaftServerRpc {
     /// Called before the engine gets a request for its vote.
     void beforeVote(RaftPeerId candidate) throws IOException;
 
+    /// See [RunningEngine#tryVoteForNewVoter].
+    boolean tryVoteForNewVoter(RaftPeerId candidate, RequestVoteRequestProto request)
+        throws IOException;
+
     /// Returns when the vote is durable.
     void keepVote() throws IOException;
 
@@ -505,6 +509,18 @@ final class QuorumRpc implements RaftServerRpc {
     }
   }
 
+  private RequestVoteReplyProto vote(RaftPeerId candidate, RequestVoteRequestProto request)
+      throws IOException {
+    RequestVoteReplyProto reply = server.requestVote(request);
+    if (reply.getServerReply().getSuccess() || !wiring.tryVoteForNewVoter(candidate, request)) {
+      return reply;
+    }
+    return reply.toBuilder()
+        .setServerReply(reply.getServerReply().toBuilder().setSuccess(true))
+        .setTerm(request.getPreVote() ? reply.getTerm() : request.getCandidateTerm())
+        .build();
+  }
+
   /// Handles a message from another voter. Errors are returned as responses, except failures of
   /// this node's disk.
   ByteBuffer answer(ByteBuffer message) throws IOException {
@@ -525,7 +541,7 @@ final class QuorumRpc implements RaftServerRpc {
                   .checkElection(
                       Peers.nodeId(candidate), TermIndex.valueOf(request.getCandidateLastEntry()));
               wiring.beforeVote(candidate);
-              RequestVoteReplyProto reply = server.requestVote(request);
+              RequestVoteReplyProto reply = vote(candidate, request);
               if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
                 wiring.electionTimeout().noteElection(request.getCandidateTerm());
                 wiring.castVote(request.getCandidateTerm(), candidate);

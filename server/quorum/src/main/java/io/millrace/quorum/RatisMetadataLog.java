@@ -25,6 +25,7 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -321,6 +322,12 @@ public final class RatisMetadataLog implements MetadataLog {
       if (running().startVotingFor(candidate)) {
         membership.reviewAfresh();
       }
+    }
+
+    @Override
+    public boolean tryVoteForNewVoter(RaftPeerId candidate, RequestVoteRequestProto request)
+        throws IOException {
+      return running().tryVoteForNewVoter(candidate, request);
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
@@ -24,6 +25,7 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -139,14 +141,63 @@ final class RunningEngine {
       synchronized (division) {
         if (lifeCycle.compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
           start.invoke(role, division, "a request for a vote");
-          standForElection(
-              division.getRaftConf().getCurrentPeers().stream()
-                  .anyMatch(peer -> peer.getId().equals(id())));
+          standForElection(isVoter(division, id()));
         }
       }
       return true;
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("this version of Ratis starts a follower in another way", e);
+    }
+  }
+
+  /// Votes for a candidate that has become a voter while this node was down. Raft does not consult
+  /// the configuration for a vote, but Ratis does. Only a leader could tell this node of the new
+  /// voter, and its election may need this vote.
+  ///
+  /// Returns whether the vote is given. That needs a longer log, and a term without a vote.
+  boolean tryVoteForNewVoter(RaftPeerId candidate, RequestVoteRequestProto request)
+      throws IOException {
+    RaftServer.Division division = division();
+    DivisionInfo info = division.getInfo();
+    // The engine votes under this monitor.
+    synchronized (division) {
+      if (info.getLifeCycleState() != LifeCycle.State.RUNNING
+          || !(info.isFollower() || info.isCandidate())
+          || info.getLeaderId() != null
+          || !isVoter(division, id())
+          || isVoter(division, candidate)
+          || TermIndex.valueOf(request.getCandidateLastEntry())
+                  .compareTo(WitnessedEngine.logEnd(division))
+              <= 0) {
+        return false;
+      }
+      if (request.getPreVote()) {
+        return true;
+      }
+      if (request.getCandidateTerm() <= info.getCurrentTerm()) {
+        return false;
+      }
+      storeVote(division, candidate, request.getCandidateTerm());
+      return true;
+    }
+  }
+
+  private static boolean isVoter(RaftServer.Division division, RaftPeerId id) {
+    return division.getRaftConf().getCurrentPeers().stream()
+        .anyMatch(peer -> peer.getId().equals(id));
+  }
+
+  private static void storeVote(RaftServer.Division division, RaftPeerId candidate, long term)
+      throws IOException {
+    try {
+      Object state = field(division, "state");
+      toFollower(division).invoke(division, term, false, "a vote for a new voter");
+      method(state, "grantVote", RaftPeerId.class).invoke(state, candidate);
+      method(state, "persistMetadata").invoke(state);
+    } catch (InvocationTargetException e) {
+      throw new IOException("cannot store the vote for " + candidate, e);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Ratis stores votes in another way", e);
     }
   }
 
@@ -158,12 +209,7 @@ final class RunningEngine {
       return;
     }
     try {
-      Method toFollower =
-          division
-              .getClass()
-              .getDeclaredMethod(
-                  "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
-      toFollower.setAccessible(true);
+      Method toFollower = toFollower(division);
       // The engine changes its role and starts the election under this monitor.
       synchronized (division) {
         Object election =
@@ -182,6 +228,18 @@ final class RunningEngine {
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("this version of Ratis runs elections in another way", e);
     }
+  }
+
+  private static Method toFollower(RaftServer.Division division) throws NoSuchMethodException {
+    return method(
+        division, "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
+  }
+
+  private static Method method(Object owner, String name, Class<?>... parameters)
+      throws NoSuchMethodException {
+    Method method = owner.getClass().getDeclaredMethod(name, parameters);
+    method.setAccessible(true);
+    return method;
   }
 
   private static Object field(Object owner, String name) throws ReflectiveOperationException {

@@ -29,7 +29,10 @@ record WitnessedEngine(
   /// The end of the log as the engine reports it in a vote request.
   @Override
   public TermIndex logEnd() throws IOException {
-    RaftServer.Division division = source.division();
+    return logEnd(source.division());
+  }
+
+  static TermIndex logEnd(RaftServer.Division division) {
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
     if (last != null) {
       return last;

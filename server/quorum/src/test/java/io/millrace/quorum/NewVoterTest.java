@@ -128,6 +128,27 @@ final class NewVoterTest {
     }
   }
 
+  /// Node 3 has never heard of node 4, whose election needs its vote.
+  @Test
+  void aVoterThatHasMissedTheAdditionVotesForTheNewOne() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.startAll(1, 2, 3);
+      quorum.awaitEverywhere(quorum.commit("with three"));
+      quorum.stop(3);
+      quorum.start(4, List.of());
+      quorum.change(leader -> leader.addVoter(TestQuorum.voter(4), Deadline.NEVER));
+      quorum.change(
+          leader -> leader.removeVoter(1, TestQuorum.voter(1).directoryId(), Deadline.NEVER));
+      quorum.kill(1);
+      quorum.awaitEverywhere(quorum.commit("replaced"));
+      quorum.kill(2);
+      quorum.start(3, TestQuorum.voters(1, 2, 3));
+
+      quorum.commit("elected by 3 and 4");
+      quorum.assertAllEqual();
+    }
+  }
+
   private static Quorum startAlone(TestQuorum quorum) throws Exception {
     Quorum first = quorum.start(1, TestQuorum.voters(1)).log().quorum();
     quorum.commit("alone");
