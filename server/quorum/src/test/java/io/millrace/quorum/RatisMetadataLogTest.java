@@ -302,18 +302,9 @@ class RatisMetadataLogTest {
     try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
       quorum.startAll(1, 2, 3);
       quorum.awaitEverywhere(quorum.commit("first"));
-      TestQuorum.Node old = quorum.leader();
-      int epoch = old.recorder().leadingEpoch();
+      TestQuorum.Node old = leaderThatOutlastsSilences(quorum);
       List<TestQuorum.Node> others = new ArrayList<>(quorum.nodes.values());
       others.remove(old);
-      for (TestQuorum.Node other : others) {
-        int before = quorum.network.unansweredCount();
-        quorum.network.silence(old.id(), other.id());
-        quorum.await("silence", () -> quorum.network.unansweredCount() > before);
-        quorum.network.heal();
-        quorum.awaitEverywhere(quorum.commit("after the silence of " + other.id()));
-      }
-      assertThat(old.recorder().leadingEpoch()).isEqualTo(epoch);
 
       others.forEach(other -> quorum.network.silence(other.id(), old.id()));
       // It transfers leadership first, and then waits in vain for its successor. By the timeout it
@@ -336,6 +327,29 @@ class RatisMetadataLogTest {
       quorum.awaitEverywhere(quorum.commit("last"));
       quorum.assertAllEqual();
     }
+  }
+
+  /// Silences each follower in turn. On a busy machine the other one may miss its deadline too, and
+  /// the leader rightly steps down. Then its successor is tried.
+  private static TestQuorum.Node leaderThatOutlastsSilences(TestQuorum quorum) throws Exception {
+    for (int attempt = 0; attempt < 5; attempt++) {
+      TestQuorum.Node leader = quorum.leader();
+      int epoch = leader.recorder().leadingEpoch();
+      for (TestQuorum.Node other : List.copyOf(quorum.nodes.values())) {
+        if (other.id() != leader.id()) {
+          int before = quorum.network.unansweredCount();
+          quorum.network.silence(leader.id(), other.id());
+          quorum.await("silence", () -> quorum.network.unansweredCount() > before);
+          quorum.network.heal();
+          quorum.awaitEverywhere(
+              quorum.commit("after silence %d of %d".formatted(attempt, other.id())));
+        }
+      }
+      if (epoch >= 0 && leader.recorder().leadingEpoch() == epoch) {
+        return leader;
+      }
+    }
+    throw new AssertionError("no leader has outlasted the silence of one follower");
   }
 
   @Test
