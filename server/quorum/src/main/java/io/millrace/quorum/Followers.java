@@ -1,13 +1,14 @@
 package io.millrace.quorum;
 
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
@@ -32,6 +33,40 @@ final class Followers {
         appender.triggerHeartbeat();
       }
     }
+  }
+
+  /// Those of `entries` that a follower may get now. An observer, or a voter that is being removed,
+  /// gets only what a majority of the other voters has. It cannot be a candidate, and with the
+  /// longest log it would refuse a vote that the next leader may need.
+  List<LogEntryProto> allowedFor(
+      RaftPeerId follower, List<LogEntryProto> entries, RaftServer.Division division) {
+    RaftConfiguration current = division.getRaftConf();
+    long last =
+        lastIndexFor(
+            follower, current.getCurrentPeers().stream().map(RaftPeer::getId).toList(), division);
+    return entries.stream()
+        .takeWhile(each -> each.getIndex() <= last)
+        // The engine appends a configuration a moment before it adopts it.
+        .takeWhile(
+            each -> !each.hasConfigurationEntry() || each.getIndex() <= current.getLogEntryIndex())
+        .toList();
+  }
+
+  private long lastIndexFor(
+      RaftPeerId follower, List<RaftPeerId> voters, RaftServer.Division division) {
+    if (voters.contains(follower)) {
+      return Long.MAX_VALUE;
+    }
+    long[] ends =
+        voters.stream()
+            .mapToLong(
+                id ->
+                    id.equals(division.getId())
+                        ? division.getRaftLog().getFlushIndex()
+                        : info(id).map(FollowerInfo::getMatchIndex).orElse(-1L))
+            .sorted()
+            .toArray();
+    return Math.max(ends[(ends.length - 1) / 2], division.getRaftLog().getLastCommittedIndex());
   }
 
   /// Makes the engine assume that a follower has no entries. Only this call lowers its match index.
@@ -71,9 +106,7 @@ final class Followers {
 
   private static void markAsAdded(FollowerInfo follower) {
     try {
-      Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
-      catchUp.setAccessible(true);
-      catchUp.invoke(follower);
+      EngineInternals.method(follower, "catchUp").invoke(follower);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("this version of Ratis tracks new nodes in another way", e);
     }

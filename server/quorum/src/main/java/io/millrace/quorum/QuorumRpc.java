@@ -11,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -61,6 +62,9 @@ final class QuorumRpc implements RaftServerRpc {
 
   /// The backoff while a new snapshot replaces damaged files.
   private static final Duration DAMAGE_PAUSE = Duration.ofSeconds(2);
+
+  /// The interval of heartbeats to a node whose next entry is held back.
+  private static final Duration HOLD_PAUSE = Duration.ofMillis(10);
 
   private final RaftServer server;
   private final Wiring wiring;
@@ -133,8 +137,12 @@ final class QuorumRpc implements RaftServerRpc {
     /// Called before the engine gets a request for its vote.
     void beforeVote(RaftPeerId candidate) throws IOException;
 
-    /// See [RunningEngine#tryVoteForNewVoter].
+    /// See [Votes#tryVoteForNewVoter].
     boolean tryVoteForNewVoter(RaftPeerId candidate, RequestVoteRequestProto request)
+        throws IOException;
+
+    /// See [Followers#allowedFor].
+    List<LogEntryProto> allowedFor(RaftPeerId follower, List<LogEntryProto> entries)
         throws IOException;
 
     /// Returns when the vote is durable.
@@ -240,7 +248,7 @@ final class QuorumRpc implements RaftServerRpc {
     long acknowledged =
         wiring.followers().info(addresseeId(request)).map(FollowerInfo::getMatchIndex).orElse(-1L);
     long began = wiring.clock().nanos();
-    AppendEntriesReplyProto reply = sendAppend(AppendPart.shorten(request));
+    AppendEntriesReplyProto reply = sendAllowedEntries(AppendPart.shorten(request));
     checkTerm(request.getServerRequest(), request.getLeaderTerm(), reply.getTerm());
     noteRequest(began, request.getLeaderTerm());
     checkKeepsEntries(request, reply, acknowledged);
@@ -248,6 +256,23 @@ final class QuorumRpc implements RaftServerRpc {
       pauseIfFails(() -> wiring.verifyEntries(reply.getNextIndex()));
     }
     return reply;
+  }
+
+  /// Holds back the entries that the node must not have yet. The engine then sends them again.
+  private AppendEntriesReplyProto sendAllowedEntries(AppendEntriesRequestProto request)
+      throws IOException {
+    List<LogEntryProto> allowed = wiring.allowedFor(addresseeId(request), request.getEntriesList());
+    if (allowed.size() == request.getEntriesCount()) {
+      return sendAppend(request);
+    }
+    AppendEntriesReplyProto reply =
+        sendAppend(request.toBuilder().clearEntries().addAllEntries(allowed).build());
+    if (!allowed.isEmpty() || reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) {
+      return reply;
+    }
+    pause(HOLD_PAUSE);
+    // The response to a heartbeat has the end of the log, which the engine would take as matching.
+    return reply.toBuilder().setNextIndex(request.getEntries(0).getIndex()).build();
   }
 
   private AppendEntriesReplyProto sendAppend(AppendEntriesRequestProto request) throws IOException {

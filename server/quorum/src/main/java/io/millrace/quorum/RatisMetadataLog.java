@@ -319,7 +319,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public void beforeVote(RaftPeerId candidate) throws IOException {
-      if (running().startVotingFor(candidate)) {
+      if (votes().prepareFor(candidate)) {
         membership.reviewAfresh();
       }
     }
@@ -327,7 +327,17 @@ public final class RatisMetadataLog implements MetadataLog {
     @Override
     public boolean tryVoteForNewVoter(RaftPeerId candidate, RequestVoteRequestProto request)
         throws IOException {
-      return running().tryVoteForNewVoter(candidate, request);
+      return votes().tryVoteForNewVoter(candidate, request);
+    }
+
+    private Votes votes() throws IOException {
+      return new Votes(running(), membership.isCatchingUp());
+    }
+
+    @Override
+    public List<LogEntryProto> allowedFor(RaftPeerId follower, List<LogEntryProto> entries)
+        throws IOException {
+      return followers().allowedFor(follower, entries, division());
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.millrace.quorum;
 
+import static io.millrace.quorum.EngineInternals.field;
+import static io.millrace.quorum.EngineInternals.toFollower;
+
 import io.millrace.host.Clock;
 import io.millrace.metadata.CommandFailedException;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
@@ -12,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
@@ -25,8 +26,6 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,89 +117,6 @@ final class RunningEngine {
     }
   }
 
-  /// Lets this node vote although it is not a voter in both configurations of a change. After a
-  /// restart the engine of such a node waits for a leader, whose election may need its vote. Raft
-  /// lets a node vote whatever its own membership is, but Ratis has no method for that.
-  ///
-  /// Returns whether the engine was waiting. An empty directory has no configuration, and so knows
-  /// no candidate.
-  boolean startVotingFor(RaftPeerId candidate) throws IOException {
-    RaftServer.Division division = division();
-    if (division.getInfo().getLifeCycleState() != LifeCycle.State.STARTING
-        || division.getRaftConf().getPeer(candidate) == null) {
-      return false;
-    }
-    try {
-      LifeCycle lifeCycle = (LifeCycle) field(division, "lifeCycle");
-      Object role = field(division, "role");
-      Method start =
-          role.getClass()
-              .getDeclaredMethod("startFollowerState", division.getClass(), Object.class);
-      start.setAccessible(true);
-      // The engine does the same under this monitor, and takes it to become a candidate.
-      synchronized (division) {
-        if (lifeCycle.compareAndTransition(LifeCycle.State.STARTING, LifeCycle.State.RUNNING)) {
-          start.invoke(role, division, "a request for a vote");
-          standForElection(isVoter(division, id()));
-        }
-      }
-      return true;
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Ratis starts a follower in another way", e);
-    }
-  }
-
-  /// Votes for a candidate that has become a voter while this node was down. Raft does not consult
-  /// the configuration for a vote, but Ratis does. Only a leader could tell this node of the new
-  /// voter, and its election may need this vote.
-  ///
-  /// Returns whether the vote is given. That needs a longer log, and a term without a vote.
-  boolean tryVoteForNewVoter(RaftPeerId candidate, RequestVoteRequestProto request)
-      throws IOException {
-    RaftServer.Division division = division();
-    DivisionInfo info = division.getInfo();
-    // The engine votes under this monitor.
-    synchronized (division) {
-      if (info.getLifeCycleState() != LifeCycle.State.RUNNING
-          || !(info.isFollower() || info.isCandidate())
-          || info.getLeaderId() != null
-          || !isVoter(division, id())
-          || isVoter(division, candidate)
-          || TermIndex.valueOf(request.getCandidateLastEntry())
-                  .compareTo(WitnessedEngine.logEnd(division))
-              <= 0) {
-        return false;
-      }
-      if (request.getPreVote()) {
-        return true;
-      }
-      if (request.getCandidateTerm() <= info.getCurrentTerm()) {
-        return false;
-      }
-      storeVote(division, candidate, request.getCandidateTerm());
-      return true;
-    }
-  }
-
-  private static boolean isVoter(RaftServer.Division division, RaftPeerId id) {
-    return division.getRaftConf().getCurrentPeers().stream()
-        .anyMatch(peer -> peer.getId().equals(id));
-  }
-
-  private static void storeVote(RaftServer.Division division, RaftPeerId candidate, long term)
-      throws IOException {
-    try {
-      Object state = field(division, "state");
-      toFollower(division).invoke(division, term, false, "a vote for a new voter");
-      method(state, "grantVote", RaftPeerId.class).invoke(state, candidate);
-      method(state, "persistMetadata").invoke(state);
-    } catch (InvocationTargetException e) {
-      throw new IOException("cannot store the vote for " + candidate, e);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of Ratis stores votes in another way", e);
-    }
-  }
-
   /// Makes a candidate a follower again if its election has ended with an exception, as when it
   /// could not store its vote. Ratis leaves it a candidate that never asks for votes.
   void retryFailedElection() throws IOException {
@@ -228,24 +144,6 @@ final class RunningEngine {
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("this version of Ratis runs elections in another way", e);
     }
-  }
-
-  private static Method toFollower(RaftServer.Division division) throws NoSuchMethodException {
-    return method(
-        division, "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
-  }
-
-  private static Method method(Object owner, String name, Class<?>... parameters)
-      throws NoSuchMethodException {
-    Method method = owner.getClass().getDeclaredMethod(name, parameters);
-    method.setAccessible(true);
-    return method;
-  }
-
-  private static Object field(Object owner, String name) throws ReflectiveOperationException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field.get(owner);
   }
 
   /// Sets whether this node may be a candidate in elections.

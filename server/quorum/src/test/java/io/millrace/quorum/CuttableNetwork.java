@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -51,6 +52,7 @@ final class CuttableNetwork {
   private volatile boolean refusesParts;
   private volatile int withoutNotes = -1;
   private volatile @Nullable Predicate<LogEntryProto> isLost;
+  private volatile IntPredicate isLosingNode = _ -> true;
   private volatile long bytesPerSecond = Long.MAX_VALUE;
   private volatile Duration voteDelay = Duration.ZERO;
   private volatile String domain = "";
@@ -128,12 +130,19 @@ final class CuttableNetwork {
 
   /// Drops the requests that have such an entry.
   void loseEntriesIf(Predicate<LogEntryProto> condition) {
+    loseEntriesTo(_ -> true, condition);
+  }
+
+  /// The same for some receivers.
+  void loseEntriesTo(IntPredicate receivers, Predicate<LogEntryProto> condition) {
+    isLosingNode = receivers;
     isLost = condition;
   }
 
-  private boolean hasLostEntry(ByteBuffer message) throws IOException {
+  private boolean hasLostEntry(int to, ByteBuffer message) throws IOException {
     Predicate<LogEntryProto> condition = isLost;
     return condition != null
+        && isLosingNode.test(to)
         && AppendEntriesRequestProto.parseFrom(RpcMessage.content(copy(message)))
             .getEntriesList()
             .stream()
@@ -191,7 +200,7 @@ final class CuttableNetwork {
         clock.sleep(voteDelay);
       }
       if (RpcMessage.kind(message) == RpcMessage.APPEND_ENTRIES
-          && (losesEntries || hasLostEntry(message))) {
+          && (losesEntries || hasLostEntry(to.nodeId(), message))) {
         throw new IOException("lost");
       }
       if (RpcMessage.kind(message) == RpcMessage.PROGRESS

@@ -15,12 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Both nodes of a quorum die in the middle of a change of the voters. The next leader needs the
-/// vote of node 2, whose own log does not have it as a full voter.
+/// A change of the voters is interrupted. The next leader needs the vote of a node whose own log
+/// does not have it as a full voter.
 @Timeout(300)
 @Tag("slow")
 final class InterruptedChangeTest {
   private static final Voter SECOND = TestQuorum.voter(2);
+  private static final Voter THIRD = TestQuorum.voter(3);
 
   @TempDir private Path directory;
 
@@ -61,6 +62,127 @@ final class InterruptedChangeTest {
 
       restartBoth(quorum);
     }
+  }
+
+  /// After a restart the engine of an observer has the role of a listener, which it keeps until it
+  /// gets the entry that ends the change.
+  @Test
+  void aRestartedObserverThatIsBeingAddedVotes() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.startAll(1, 2, 3);
+      makeThirdAnObserver(quorum);
+      quorum.kill(3);
+      quorum.start(3, List.of());
+      addThirdWithoutLastEntry(quorum);
+      quorum.kill(quorum.leader().id());
+      quorum.network.heal();
+
+      quorum.commit("after");
+      quorum.assertAllEqual();
+    }
+  }
+
+  /// Node 3 knows neither that it is a voter, nor the candidate.
+  @Test
+  void aNodeThatDiedWhileItWasAddedVotesForALaterVoter() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      Quorum first = startTwo(quorum);
+      first.addVoter(SECOND, Deadline.NEVER);
+      quorum.start(3, List.of());
+      addThirdWithoutLastEntry(quorum);
+      quorum.kill(3);
+      quorum.network.heal();
+      leaveFourthAlone(quorum);
+      quorum.start(3, List.of());
+
+      quorum.commit("elected by 3 and 4");
+      quorum.assertAllEqual();
+    }
+  }
+
+  /// Node 3 runs all along, and takes itself for an observer of a leader that has gone.
+  @Test
+  void anObserverThatWasCutOffWhileItWasAddedVotesForALaterVoter() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.startAll(1, 2, 3);
+      makeThirdAnObserver(quorum);
+      long end = quorum.leader().log().flushedIndex();
+      quorum.network.loseEntriesTo(
+          id -> id == 3,
+          entry ->
+              entry.getIndex() > end
+                  && entry.getConfigurationEntry().getOldPeersCount() == 2
+                  && entry.getConfigurationEntry().getPeersCount() == 3);
+      quorum.change(leader -> leader.addVoter(THIRD, Deadline.NEVER));
+      quorum.network.isolate(3, List.of(1, 2, 4));
+      leaveFourthAlone(quorum);
+      quorum.network.heal();
+
+      quorum.commit("elected by 3 and 4");
+      quorum.assertAllEqual();
+    }
+  }
+
+  /// The node that leaves is no candidate. With the longest log it would vote for nobody either.
+  @Test
+  void theRemovedNodeIsNotTheOnlyOneToLearnOfItsRemoval() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.electAfter(Duration.ofSeconds(2));
+      quorum.startAll(1, 2, 3, 4);
+      quorum.awaitEverywhere(quorum.commit("with four"));
+      TestQuorum.Node leader = quorum.leader();
+      Voter leaving = TestQuorum.voter(leader.id() % 4 + 1);
+      quorum.network.loseEntriesTo(
+          id -> id != leaving.nodeId(),
+          entry -> entry.getConfigurationEntry().getOldPeersCount() > 0);
+      assertThatThrownBy(
+              () ->
+                  leader
+                      .log()
+                      .quorum()
+                      .removeVoter(leaving.nodeId(), leaving.directoryId(), Deadline.NEVER))
+          .isInstanceOf(CommandFailedException.class);
+      quorum.kill(leader.id());
+      quorum.network.heal();
+
+      quorum.commit("after");
+      quorum.assertAllEqual();
+    }
+  }
+
+  private static void makeThirdAnObserver(TestQuorum quorum) throws Exception {
+    quorum.commit("with three");
+    quorum.change(leader -> leader.removeVoter(3, THIRD.directoryId(), Deadline.NEVER));
+    quorum.await(
+        "the observer",
+        () ->
+            quorum
+                .leaderNow()
+                .filter(each -> !each.log().quorum().describe().observers().isEmpty())
+                .isPresent());
+    quorum.awaitEverywhere(quorum.commit("observed"));
+  }
+
+  /// Makes 1, 3 and 4 the voters without the help of node 3, and kills the nodes 1 and 2.
+  private static void leaveFourthAlone(TestQuorum quorum) throws Exception {
+    TestQuorum.Node fourth = quorum.start(4, List.of());
+    quorum.change(leader -> leader.addVoter(TestQuorum.voter(4), Deadline.NEVER));
+    quorum.change(leader -> leader.removeVoter(2, SECOND.directoryId(), Deadline.NEVER));
+    quorum.kill(2);
+    long offset = quorum.commit("replaced");
+    quorum.await("the last record on node 4", () -> fourth.recorder().size() > offset);
+    quorum.kill(1);
+  }
+
+  private static void addThirdWithoutLastEntry(TestQuorum quorum) throws Exception {
+    long end = quorum.leader().log().flushedIndex();
+    quorum.network.loseEntriesTo(
+        id -> id == 3,
+        entry ->
+            entry.getIndex() > end
+                && entry.getConfigurationEntry().getPeersCount() == 3
+                && entry.getConfigurationEntry().getOldPeersCount() == 0);
+    quorum.change(leader -> leader.addVoter(THIRD, Deadline.NEVER));
   }
 
   private static Quorum startTwo(TestQuorum quorum) throws Exception {
