@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.log.MetadataLog.Snapshot;
 import io.millrace.metadata.log.MetadataLogException;
+import io.millrace.quorum.engine.Followers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;

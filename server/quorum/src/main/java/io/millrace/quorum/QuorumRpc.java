@@ -4,6 +4,7 @@ import io.millrace.host.Clock;
 import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.quorum.append.AppendAssembler;
 import io.millrace.quorum.append.AppendPart;
+import io.millrace.quorum.engine.Followers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;

@@ -11,6 +11,7 @@ import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.quorum.engine.Followers;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;

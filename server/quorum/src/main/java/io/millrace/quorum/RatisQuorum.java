@@ -10,6 +10,7 @@ import io.millrace.metadata.log.Quorum;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.quorum.Reconfigurations.Nodes;
+import io.millrace.quorum.engine.Followers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import io.millrace.host.Deadline;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.quorum.engine.Followers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

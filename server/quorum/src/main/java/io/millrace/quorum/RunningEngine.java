@@ -1,7 +1,7 @@
 package io.millrace.quorum;
 
-import static io.millrace.quorum.EngineInternals.field;
-import static io.millrace.quorum.EngineInternals.toFollower;
+import static io.millrace.quorum.engine.EngineInternals.field;
+import static io.millrace.quorum.engine.EngineInternals.toFollower;
 
 import io.millrace.host.Clock;
 import io.millrace.metadata.CommandFailedException;

@@ -1,8 +1,8 @@
 package io.millrace.quorum;
 
-import static io.millrace.quorum.EngineInternals.field;
-import static io.millrace.quorum.EngineInternals.method;
-import static io.millrace.quorum.EngineInternals.toFollower;
+import static io.millrace.quorum.engine.EngineInternals.field;
+import static io.millrace.quorum.engine.EngineInternals.method;
+import static io.millrace.quorum.engine.EngineInternals.toFollower;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;

@@ -1,4 +1,4 @@
-package io.millrace.quorum;
+package io.millrace.quorum.engine;
 
 import java.util.List;
 import java.util.Optional;
@@ -14,20 +14,23 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 
 /// The engine's log appenders, one for each other voter, while this node leads.
-final class Followers {
+public final class Followers {
   /// The silence, in election timeouts, after which the engine is asked to give up on a new node.
   private static final int SILENT_TIMEOUTS = 3;
 
   private final ConcurrentMap<RaftPeerId, LogAppender> appenders = new ConcurrentHashMap<>();
 
-  void add(LogAppender appender) {
+  /// Starts without appenders.
+  public Followers() {}
+
+  public void add(LogAppender appender) {
     appenders.put(appender.getFollowerId(), appender);
   }
 
   /// Notifies followers at once that everything up to entry `index` is committed. Otherwise the
   /// engine does so with the next entry or heartbeat, which is soon enough only if a later entry
   /// already exists.
-  void announceCommit(long index) {
+  public void announceCommit(long index) {
     for (LogAppender appender : appenders.values()) {
       if (appender.isRunning() && appender.getRaftLog().getNextIndex() - 1 <= index) {
         appender.triggerHeartbeat();
@@ -38,7 +41,7 @@ final class Followers {
   /// Those of `entries` that a follower may get now. An observer, or a voter that is being removed,
   /// gets only what a majority of the other voters has. It cannot be a candidate, and with the
   /// longest log it would refuse a vote that the next leader may need.
-  List<LogEntryProto> allowedFor(
+  public List<LogEntryProto> allowedFor(
       RaftPeerId follower, List<LogEntryProto> entries, RaftServer.Division division) {
     RaftConfiguration current = division.getRaftConf();
     long last =
@@ -70,14 +73,14 @@ final class Followers {
   }
 
   /// Makes the engine assume that a follower has no entries. Only this call lowers its match index.
-  void forgetProgress(RaftPeerId id) {
+  public void forgetProgress(RaftPeerId id) {
     info(id).ifPresent(follower -> follower.setSnapshotIndex(-1));
   }
 
   /// Has the engine give up on a node that has fallen silent while it is being added, and blocks
   /// all other changes. The engine checks that by itself only when the node responds, or when
   /// nothing was appended for a whole election timeout.
-  void expireSilentNewNodes() {
+  public void expireSilentNewNodes() {
     for (LogAppender appender : appenders.values()) {
       FollowerInfo follower = appender.getFollower();
       long limitMs = (long) SILENT_TIMEOUTS * appender.getServer().properties().maxRpcTimeoutMs();
@@ -93,7 +96,7 @@ final class Followers {
   /// Tells the engine that the nodes in its configuration are no longer being added. It takes an
   /// observer for new until the term ends. A dead one would then make the next addition fail, and
   /// after any failed addition the engine would send nothing more to such observers.
-  void markMembersAsAdded(RaftServer.Division division) {
+  public void markMembersAsAdded(RaftServer.Division division) {
     // The engine checks the progress of new nodes under this monitor.
     synchronized (division) {
       for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
@@ -112,7 +115,7 @@ final class Followers {
     }
   }
 
-  Optional<FollowerInfo> info(RaftPeerId id) {
+  public Optional<FollowerInfo> info(RaftPeerId id) {
     return Optional.ofNullable(appenders.get(id))
         .filter(LogAppender::isRunning)
         .map(LogAppender::getFollower);
