@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -22,6 +21,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,9 +65,9 @@ final class Membership {
   /// The address at which the quorum has last had this node.
   private volatile @Nullable Voter stored;
 
-  /// The role last set in the engine, which starts as a voter. Null if another class has set it.
+  /// The number of calls in progress in which the engine may adopt other voters.
   @GuardedBy("lock")
-  private @Nullable Boolean isVoter = true;
+  private int changes;
 
   private enum Response {
     /// The node is an observer or a voter.
@@ -82,9 +82,8 @@ final class Membership {
     RaftServer.Division division() throws IOException;
 
     /// Sets whether the node may be a candidate. A candidate that is not a voter would make the
-    /// engine shut down. Returns false if the engine is not running yet: it is not a candidate
-    /// then, and the call must be repeated later.
-    boolean standForElection(boolean isVoter) throws IOException;
+    /// engine shut down.
+    void standForElection(boolean allowed) throws IOException;
 
     boolean isClosing();
 
@@ -115,6 +114,9 @@ final class Membership {
     lock.lock();
     try {
       RaftConfiguration newest = engine.division().getRaftConf();
+      boolean votes = isAmong(newest.getCurrentPeers());
+      engine.standForElection(
+          votes && changes == 0 && !(isCatchingUp && newest.getCurrentPeers().size() == 1));
       if (newest.getCurrentPeers().isEmpty()) {
         return; // a new node that has not been added yet
       }
@@ -126,11 +128,6 @@ final class Membership {
           .filter(peer -> peer.getId().equals(self.getId()))
           .findFirst()
           .ifPresent(peer -> stored = Peers.voter(peer));
-      boolean votes = isAmong(newest.getCurrentPeers());
-      boolean stands = votes && !(isCatchingUp && newest.getCurrentPeers().size() == 1);
-      if (!Objects.equals(stands, isVoter) && engine.standForElection(stands)) {
-        isVoter = stands;
-      }
       if (!votes && !isAmong(newest.getCurrentPeers(RaftPeerRole.LISTENER))) {
         onForgotten();
       }
@@ -159,15 +156,26 @@ final class Membership {
     }
   }
 
-  /// Like [#review], after the engine's role was set elsewhere.
-  void reviewAfresh() throws IOException {
+  /// Makes a call in which the engine may adopt voters that this node is not among. The node is no
+  /// candidate meanwhile, because the election timer may expire before the call returns, for
+  /// example while the engine forces a file.
+  <T> T whileVotersChange(CheckedSupplier<T, IOException> call) throws IOException {
+    try {
+      countChange(1);
+      return call.get();
+    } finally {
+      countChange(-1);
+    }
+  }
+
+  private void countChange(int difference) throws IOException {
     lock.lock();
     try {
-      isVoter = null;
+      changes += difference;
+      review();
     } finally {
       lock.unlock();
     }
-    review();
   }
 
   /// Asks the leader periodically whether it still knows this node, unless the node is a voter that

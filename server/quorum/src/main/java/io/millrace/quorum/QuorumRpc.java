@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -44,6 +43,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.Timestamp;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,9 +80,6 @@ final class QuorumRpc implements RaftServerRpc {
 
   /// The engine stores the configuration of each chunk through one temporary file, without a lock.
   private final ReentrantLock installing = new ReentrantLock();
-
-  /// Whether the leader's last request took this node for one that is still being added.
-  private final AtomicBoolean isBeingAdded = new AtomicBoolean(true);
 
   private volatile @Nullable Declined declined;
 
@@ -129,8 +126,8 @@ final class QuorumRpc implements RaftServerRpc {
     /// Throws if a snapshot contradicts a committed entry. Otherwise copies what it will replace.
     void beforeSnapshot(InstallSnapshotRequestProto request) throws IOException;
 
-    /// Called when the configuration of the quorum may have changed.
-    void onConfiguration() throws IOException;
+    /// See [Membership#whileVotersChange].
+    <T> T whileVotersChange(CheckedSupplier<T, IOException> call) throws IOException;
 
     /// Called when another voter reports that this node is no longer a voter.
     void onForgotten();
@@ -470,9 +467,9 @@ final class QuorumRpc implements RaftServerRpc {
           appending.unlock();
         }
       }
-      var group = ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId());
-      return server.installSnapshot(
-          CommittedEntries.withoutStaleVoters(server.getDivision(group), request));
+      InstallSnapshotRequestProto checked =
+          CommittedEntries.withoutStaleVoters(division(request.getServerRequest()), request);
+      return wiring.whileVotersChange(() -> server.installSnapshot(checked));
     } finally {
       installing.unlock();
     }
@@ -480,22 +477,27 @@ final class QuorumRpc implements RaftServerRpc {
 
   private AppendEntriesReplyProto appendOrStop(AppendEntriesRequestProto request)
       throws IOException {
-    CompletableFuture<AppendEntriesReplyProto> appended = server.appendEntriesAsync(request);
-    if (request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
-      wiring.onConfiguration();
-    }
+    CompletableFuture<AppendEntriesReplyProto> appended =
+        mayChangeVoters(request)
+            ? wiring.whileVotersChange(() -> server.appendEntriesAsync(request))
+            : server.appendEntriesAsync(request);
     AppendEntriesReplyProto reply =
         (AppendEntriesReplyProto) CompletableFuture.anyOf(appended, stopped).join();
-    if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER
-        && isBeingAdded.getAndSet(request.getInitializing())
-        && !request.getInitializing()) {
-      // The engine has started its election timer, and an observer must not become a candidate.
-      wiring.onConfiguration();
-    }
     if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && isComplete(request)) {
       wiring.onCaughtUp();
     }
     return reply;
+  }
+
+  /// Whether a request has a configuration, or replaces the entry of the newest one.
+  private boolean mayChangeVoters(AppendEntriesRequestProto request) throws IOException {
+    long newest = division(request.getServerRequest()).getRaftConf().getLogEntryIndex();
+    return request.getEntriesList().stream()
+        .anyMatch(each -> each.hasConfigurationEntry() || each.getIndex() <= newest);
+  }
+
+  private RaftServer.Division division(RaftRpcRequestProto header) throws IOException {
+    return server.getDivision(ProtoUtils.toRaftGroupId(header.getRaftGroupId()));
   }
 
   /// Whether a log that has accepted this request has every committed entry. A leader knows the

@@ -39,6 +39,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -320,9 +321,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public void beforeVote(RaftPeerId candidate) throws IOException {
-      if (votes().prepareFor(candidate)) {
-        membership.reviewAfresh();
-      }
+      votes().prepareFor(candidate);
     }
 
     @Override
@@ -396,6 +395,11 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     @Override
+    public <T> T whileVotersChange(CheckedSupplier<T, IOException> call) throws IOException {
+      return membership.whileVotersChange(call);
+    }
+
+    @Override
     public void onCaughtUp() throws IOException {
       witnesses.noteCaughtUp();
       membership.noteCaughtUp();
@@ -423,12 +427,8 @@ public final class RatisMetadataLog implements MetadataLog {
 
     /// A node that becomes an observer keeps its role in the engine.
     @Override
-    public boolean standForElection(boolean isVoter) throws IOException {
-      if (division().getInfo().getLifeCycleState() != LifeCycle.State.RUNNING) {
-        return false;
-      }
-      running().standForElection(isVoter);
-      return true;
+    public void standForElection(boolean allowed) throws IOException {
+      running().standForElection(allowed);
     }
 
     @Override

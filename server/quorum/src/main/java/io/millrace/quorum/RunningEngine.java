@@ -11,11 +11,11 @@ import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -118,7 +118,8 @@ final class RunningEngine {
   }
 
   /// Makes a candidate a follower again if its election has ended with an exception, as when it
-  /// could not store its vote. Ratis leaves it a candidate that never asks for votes.
+  /// could not store its vote, or if it was not allowed to begin one and is now. Ratis leaves it a
+  /// candidate that never asks for votes.
   void retryFailedElection() throws IOException {
     RaftServer.Division division = division();
     if (!division.getInfo().isCandidate()) {
@@ -133,9 +134,11 @@ final class RunningEngine {
         DivisionInfo info = division.getInfo();
         if (info.isAlive()
             && info.isCandidate()
-            && election != null // A node that is no voter has none.
-            && !((Thread) field(election, "daemon")).isAlive()) {
-          LOG.warn("This node's election in the metadata quorum has failed. Retrying");
+            && (election == null
+                ? !electionPause(division).get()
+                : !((Thread) field(election, "daemon")).isAlive())) {
+          LOG.warn(
+              "This node's election in the metadata quorum has failed or was put off. Retrying");
           toFollower.invoke(division, info.getCurrentTerm(), false, "a failed election");
         }
       }
@@ -146,13 +149,18 @@ final class RunningEngine {
     }
   }
 
-  /// Sets whether this node may be a candidate in elections.
+  /// Sets whether this node may begin elections.
   void standForElection(boolean allowed) throws IOException {
-    long callId = callIds.incrementAndGet();
-    server.leaderElectionManagement(
-        allowed
-            ? LeaderElectionManagementRequest.newResume(client, id(), group, callId)
-            : LeaderElectionManagementRequest.newPause(client, id(), group, callId));
+    electionPause(division()).set(!allowed);
+  }
+
+  /// The engine's request for this is refused until its election timer runs, which is too late.
+  private static AtomicBoolean electionPause(RaftServer.Division division) {
+    try {
+      return (AtomicBoolean) field(field(division, "role"), "pauseLeaderElection");
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Ratis pauses elections in another way", e);
+    }
   }
 
   /// Waits until the state machine has got the committed entry `index`, or will get no more.

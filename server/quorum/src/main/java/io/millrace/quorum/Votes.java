@@ -25,8 +25,8 @@ import org.apache.ratis.util.LifeCycle;
 record Votes(RunningEngine engine, boolean isNewDirectory) {
   private static final String REASON = "a request for a vote";
 
-  /// Puts the engine into a state in which it votes. Returns whether that has changed its role.
-  boolean prepareFor(RaftPeerId candidate) throws IOException {
+  /// Puts the engine into a state in which it votes.
+  void prepareFor(RaftPeerId candidate) throws IOException {
     RaftServer.Division division = engine.division();
     DivisionInfo info = division.getInfo();
     try {
@@ -39,11 +39,7 @@ record Votes(RunningEngine engine, boolean isNewDirectory) {
           // An observer that has restarted is a listener until the last entry of its promotion.
           method(division, "setRole", RaftPeerRole.class, Object.class)
               .invoke(division, RaftPeerRole.FOLLOWER, REASON);
-        } else {
-          return false;
         }
-        engine.standForElection(isVoter(division, engine.id()));
-        return true;
       }
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("this version of Ratis becomes a follower in another way", e);

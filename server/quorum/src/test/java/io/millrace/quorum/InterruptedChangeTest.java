@@ -1,15 +1,21 @@
 package io.millrace.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Deadline;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.Quorum.Voter;
+import io.millrace.quorum.engine.EngineInternals;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -148,6 +154,91 @@ final class InterruptedChangeTest {
       quorum.commit("after");
       quorum.assertAllEqual();
     }
+  }
+
+  /// The engine adopts the voters of a snapshot, and then writes them to a file. Here that write
+  /// blocks until the election timer has expired.
+  @Test
+  void aNodeThatLearnsOfItsRemovalFromASnapshotSurvivesASlowDisk() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.startAll(1, 2, 3);
+      quorum.awaitEverywhere(quorum.commit("with three"));
+      quorum.network.isolate(3, List.of(1, 2));
+      Path pipe = blockNextConfiguration(quorum);
+      quorum.change(leader -> leader.removeVoter(3, THIRD.directoryId(), Deadline.NEVER));
+      for (int i = 0; i < 100; i++) {
+        quorum.commit("without three " + i);
+      }
+      quorum.network.heal();
+      RaftServer.Division third = division(quorum.node(3));
+      try {
+        quorum.await(
+            "the election timeout of a node that is no voter",
+            () -> third.getRaftConf().getPeer(third.getId()) == null && isCandidate(third));
+      } finally {
+        try (var _ = FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+          Files.delete(pipe);
+        }
+      }
+
+      quorum.commit("after");
+      quorum.assertAllEqual();
+    }
+  }
+
+  /// A voter may not begin an election while it stores a snapshot. It must begin one afterwards.
+  @Test
+  void anElectionThatWasPutOffBeginsLater() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.startAll(1, 2, 3);
+      quorum.awaitEverywhere(quorum.commit("with three"));
+      TestQuorum.Node leader = quorum.leader();
+      putOffElections(
+          quorum,
+          leader,
+          quorum.nodes.values().stream().filter(each -> !each.equals(leader)).toList());
+
+      quorum.commit("after");
+      quorum.assertAllEqual();
+    }
+  }
+
+  /// Keeps a change in progress on each of `nodes` while the leader dies and the election timers
+  /// expire.
+  private static void putOffElections(
+      TestQuorum quorum, TestQuorum.Node leader, List<TestQuorum.Node> nodes) throws Exception {
+    if (nodes.isEmpty()) {
+      quorum.kill(leader.id());
+      for (TestQuorum.Node node : quorum.nodes.values()) {
+        RaftServer.Division division = division(node);
+        // On a busy machine an election may have come first.
+        quorum.await("a timeout", () -> isCandidate(division) || quorum.leaderNow().isPresent());
+      }
+      return;
+    }
+    var membership = (Membership) EngineInternals.field(nodes.getFirst().log(), "membership");
+    List<TestQuorum.Node> others = nodes.subList(1, nodes.size());
+    membership
+        .whileVotersChange(() -> assertThatCode(() -> putOffElections(quorum, leader, others)))
+        .doesNotThrowAnyException();
+  }
+
+  /// The engine changes its role and begins the election under this monitor.
+  private static boolean isCandidate(RaftServer.Division division) {
+    synchronized (division) {
+      return division.getInfo().isCandidate();
+    }
+  }
+
+  private static RaftServer.Division division(TestQuorum.Node node) throws Exception {
+    return ((RunningEngine) EngineInternals.field(node.log(), "running")).division();
+  }
+
+  private static Path blockNextConfiguration(TestQuorum quorum) throws Exception {
+    QuorumSettings settings = quorum.settings(3, List.of());
+    Path pipe = settings.directory().resolve(settings.groupId() + "/current/raft-meta.conf.tmp");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    return pipe;
   }
 
   private static void makeThirdAnObserver(TestQuorum quorum) throws Exception {
