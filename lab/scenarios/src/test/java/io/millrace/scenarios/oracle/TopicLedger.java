@@ -57,6 +57,7 @@ public final class TopicLedger {
   private final Set<String> transactedNames;
 
   private boolean mayCompact;
+  private boolean mayDelete;
   private boolean mayHaveCompacted;
   private long tombstoneMs = Long.MAX_VALUE;
   private long retentionMs = Long.MAX_VALUE;
@@ -76,8 +77,11 @@ public final class TopicLedger {
 
     private final List<Loss> losses = new ArrayList<>();
 
-    /// The highest offset before which an operator has tried to trim.
-    public long trimmedTo;
+    /// The highest offset before which a trim may have deleted records.
+    long trimmedTo;
+
+    /// The offsets of the trims that are in progress.
+    private final List<Long> openTrims = new ArrayList<>();
 
     /// Where the store ended when tiering was turned off.
     private long untieredTo;
@@ -92,7 +96,7 @@ public final class TopicLedger {
 
     private Stream<Cut> cutsUntil(long nanos) {
       return Stream.of(
-          new Cut(Excuse.TRIM, trimmedTo, nanos),
+          new Cut(Excuse.TRIM, openTrims.stream().reduce(trimmedTo, Math::max), nanos),
           new Cut(Excuse.END_OF_TIERING, untieredTo, nanos));
     }
 
@@ -132,6 +136,21 @@ public final class TopicLedger {
     return partitions.computeIfAbsent(index, _ -> new PartitionLedger());
   }
 
+  /// Notes that an operator asks to delete the records before an offset.
+  public void beginTrim(int index, long offset) {
+    partition(index).openTrims.add(offset);
+  }
+
+  /// A trim that the policy has forbidden excuses nothing. But the client may have retried it, and
+  /// another policy may have allowed the first attempt.
+  public void endTrim(int index, long offset, boolean isForbidden) {
+    PartitionLedger partition = partition(index);
+    partition.openTrims.remove((Long) offset);
+    if (!isForbidden || mayDelete) {
+      partition.trimmedTo = Math.max(partition.trimmedTo, offset);
+    }
+  }
+
   Collection<PartitionLedger> partitions() {
     return partitions.values();
   }
@@ -153,6 +172,7 @@ public final class TopicLedger {
         config.get(TopicKeys.REMOTE_LOG_COPY_DISABLE) || !config.get(TopicKeys.BACKUP_ENABLE);
     mayHaveCompacted |= policy.contains("compact");
     tombstoneMs = lower(tombstoneMs, config.get(TopicKeys.DELETE_RETENTION_MS));
+    mayDelete |= !policy.equals(List.of("compact"));
     if (policy.contains("delete")) {
       retentionMs = lower(retentionMs, config.get(TopicKeys.RETENTION_MS));
       retentionBytes = lower(retentionBytes, config.get(TopicKeys.RETENTION_BYTES));
@@ -175,6 +195,7 @@ public final class TopicLedger {
   /// Forgets the settings that are no longer in force. Call [#apply] afterwards.
   void forgetSettings() {
     mayCompact = false;
+    mayDelete = false;
     tombstoneMs = Long.MAX_VALUE;
     retentionMs = Long.MAX_VALUE;
     retentionBytes = Long.MAX_VALUE;

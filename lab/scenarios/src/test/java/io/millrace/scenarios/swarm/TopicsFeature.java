@@ -6,6 +6,7 @@ import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.scenarios.oracle.Checks;
 import io.millrace.scenarios.oracle.TopicKind;
 import io.millrace.scenarios.oracle.TopicLedger;
@@ -122,12 +123,19 @@ final class TopicsFeature implements Feature {
   /// Deletes the records before an offset.
   static void trim(World world, Client client, TopicPartition partition, long offset) {
     List<TopicLedger> candidates = world.ledger().named(partition.topic());
-    for (TopicLedger topic : candidates) {
-      TopicLedger.PartitionLedger ledger = topic.partition(partition.partition());
-      ledger.trimmedTo = Math.max(ledger.trimmedTo, offset);
-    }
+    candidates.forEach(topic -> topic.beginTrim(partition.partition(), offset));
     world.note("trim " + partition + " before " + offset);
-    client.admin().topics().trim(Map.of(partition, offset));
+    boolean isForbidden = false;
+    try {
+      client.admin().topics().trim(Map.of(partition, offset));
+    } catch (ClientException.Refused e) {
+      isForbidden = e.code() == ErrorCode.POLICY_VIOLATION;
+      throw e;
+    } finally {
+      for (TopicLedger topic : candidates) {
+        topic.endTrim(partition.partition(), offset, isForbidden);
+      }
+    }
     // A broker that is behind may have trimmed a deleted topic of that name.
     if (candidates.size() == 1 && !candidates.getFirst().mayBeDeleted) {
       candidates
