@@ -123,7 +123,8 @@ final class QuorumRpc implements RaftServerRpc {
     /// Throws if a request would replace an entry that this node knows to be committed.
     void checkKeepsCommitted(AppendEntriesRequestProto request) throws IOException;
 
-    /// Throws if a snapshot contradicts a committed entry. Otherwise copies what it will replace.
+    /// Waits until the committed entries are applied, and throws if a snapshot contradicts one.
+    /// Otherwise copies what it will replace.
     void beforeSnapshot(InstallSnapshotRequestProto request) throws IOException;
 
     /// See [Membership#whileVotersChange].
@@ -467,12 +468,22 @@ final class QuorumRpc implements RaftServerRpc {
           appending.unlock();
         }
       }
-      InstallSnapshotRequestProto checked =
-          CommittedEntries.withoutStaleVoters(division(request.getServerRequest()), request);
-      return wiring.whileVotersChange(() -> server.installSnapshot(checked));
+      RaftServer.Division division = division(request.getServerRequest());
+      List<InstallSnapshotRequestProto> steps =
+          CommittedEntries.withLastingVoters(
+              division, CommittedEntries.withoutStaleVoters(division, request));
+      return wiring.whileVotersChange(() -> install(steps));
     } finally {
       installing.unlock();
     }
+  }
+
+  private InstallSnapshotReplyProto install(List<InstallSnapshotRequestProto> steps)
+      throws IOException {
+    for (InstallSnapshotRequestProto step : steps.subList(0, steps.size() - 1)) {
+      var _ = server.installSnapshot(step);
+    }
+    return server.installSnapshot(steps.getLast());
   }
 
   private AppendEntriesReplyProto appendOrStop(AppendEntriesRequestProto request)

@@ -38,6 +38,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
@@ -241,6 +242,13 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public void beforeSnapshot(InstallSnapshotRequestProto request) throws IOException {
+      try {
+        // Each configuration that is applied replaces the file with the voters, also after a start.
+        FollowerDelivery delivery = Objects.requireNonNull(handOver);
+        running().awaitApplied(Long.MAX_VALUE, host.clock(), () -> !isOpen || delivery.hasEnded());
+      } catch (InterruptedException e) {
+        throw IOUtils.toInterruptedIOException("interrupted before a snapshot", e);
+      }
       if (request.getLeaderTerm() >= division().getInfo().getCurrentTerm()) {
         EngineLog.deleteUnfinishedSnapshots(
             host.disk(), settings.directory().resolve(settings.groupId().toString()));

@@ -176,13 +176,79 @@ final class InterruptedChangeTest {
             "the election timeout of a node that is no voter",
             () -> third.getRaftConf().getPeer(third.getId()) == null && isCandidate(third));
       } finally {
-        try (var _ = FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-          Files.delete(pipe);
-        }
+        unblock(pipe);
       }
 
       quorum.commit("after");
       quorum.assertAllEqual();
+    }
+  }
+
+  /// With the earlier voters, this node and one other would be a majority of five.
+  @Test
+  void theEntriesAfterASnapshotDoNotBringEarlierVotersBack() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 100)) {
+      addFourthWithoutThird(quorum);
+      long large = quorum.commit("an append of its own", 200, 1_000);
+      quorum.commit("another one", 200, 1_000);
+      long last = division(quorum.leader()).getRaftLog().getNextIndex() - 1;
+      quorum.start(5, List.of());
+      quorum.change(leader -> leader.addVoter(TestQuorum.voter(5), Deadline.NEVER));
+      quorum.network.loseEntriesTo(id -> id == 3, entry -> entry.getIndex() > last);
+
+      TestQuorum.Node third = quorum.start(3, TestQuorum.voters(1, 2, 3));
+      quorum.await("entries after the snapshot", () -> third.recorder().size() > large);
+
+      assertThat(third.log().quorum().describe().voters()).contains(TestQuorum.voter(4));
+      quorum.network.heal();
+      quorum.commit("after");
+      quorum.assertAllEqual();
+    }
+  }
+
+  /// The node may be killed between the two.
+  @Test
+  void theVotersOfASnapshotAreStoredBeforeIt() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 100)) {
+      addFourthWithoutThird(quorum);
+      quorum.network.isolate(3, List.of(1, 2, 4));
+      RaftServer.Division third = division(quorum.start(3, TestQuorum.voters(1, 2, 3)));
+      Path pipe = blockNextConfiguration(quorum);
+      quorum.network.heal();
+      try {
+        quorum.await("the new voters", () -> third.getRaftConf().getCurrentPeers().size() == 4);
+
+        assertThat(third.getRaftLog().getSnapshotIndex()).isNegative();
+      } finally {
+        unblock(pipe);
+      }
+      quorum.commit("after");
+      quorum.assertAllEqual();
+    }
+  }
+
+  /// The third node then needs a snapshot: a new term begins a segment, and the one before it goes.
+  private static void addFourthWithoutThird(TestQuorum quorum) throws Exception {
+    quorum.startAll(1, 2, 3);
+    quorum.awaitEverywhere(quorum.commit("with three"));
+    quorum.kill(3);
+    quorum.start(4, List.of());
+    quorum.change(leader -> leader.addVoter(TestQuorum.voter(4), Deadline.NEVER));
+    int former = quorum.leader().id();
+    quorum.kill(former);
+    quorum.start(former, List.of());
+    for (int i = 0; i < 110; i++) {
+      quorum.commit("with four " + i);
+    }
+    for (TestQuorum.Node node : quorum.nodes.values()) {
+      RaftServer.Division division = division(node);
+      quorum.await("a shorter log", () -> division.getRaftLog().getStartIndex() > 0);
+    }
+  }
+
+  private static void unblock(Path pipe) throws Exception {
+    try (var _ = FileChannel.open(pipe, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      Files.deleteIfExists(pipe); // The engine may have deleted it, after its write has failed.
     }
   }
 
