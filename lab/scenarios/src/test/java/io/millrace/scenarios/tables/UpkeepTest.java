@@ -6,6 +6,7 @@ import io.millrace.client.record.NewRecord;
 import io.millrace.iceberg.metadata.Head;
 import io.millrace.simulator.SimulatedHost;
 import io.millrace.simulator.SimulatedStore;
+import io.millrace.simulator.SimulatedStore.Request;
 import io.millrace.simulator.Simulation;
 import io.millrace.simulator.StoreFaults;
 import java.nio.charset.StandardCharsets;
@@ -126,6 +127,21 @@ final class UpkeepTest {
     east.store.write(key, content);
     east.await("a", table -> table.problem().isEmpty());
     assertThat(east.rows("a")).isEqualTo(east.records("a"));
+  }
+
+  @Test
+  void corruptTransfersAreNotTakenForADamagedFile() {
+    TableSite east = new TableSite(simulation, "east", 1, "table.sweep.interval.ms", "3600000");
+    east.create("a", 1);
+    east.site.write("a", "x");
+    east.awaitRows("a", 1);
+    east.store.faults().set(StoreFaults.Fault.CORRUPT_RESPONSE, 1, Request.GET);
+    east.site.write("a", "y");
+    east.await("a", table -> !table.problem().isEmpty());
+    assertThat(east.status("a").problem()).contains("not with the same bytes");
+
+    east.store.faults().set(StoreFaults.Fault.CORRUPT_RESPONSE, 0, Request.GET);
+    east.await("a", table -> table.rows() == 2 && table.problem().isEmpty());
   }
 
   /// Only the wall clock runs through the days. `-Ddays=7` makes it a week.

@@ -9,9 +9,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -126,9 +128,10 @@ public final class Warehouse implements Closeable {
     }
   }
 
-  /// Reads a file, and verifies it.
+  /// Reads a file, and verifies it. It counts as damaged only if all reads return the same bytes.
   public byte[] get(String location) throws IOException, InterruptedException {
     Matcher name = NAME.matcher(location);
+    Set<Integer> checksums = new HashSet<>();
     for (int attempt = 0; attempt < MAX_READS; attempt++) {
       byte[] content;
       try {
@@ -140,6 +143,12 @@ public final class Warehouse implements Closeable {
         return content;
       }
       LOG.warn("{} has arrived with a wrong checksum", location);
+      checksums.add(checksum(content));
+    }
+    if (checksums.size() > 1) {
+      throw new IOException(
+          "%s has arrived with a wrong checksum %d times, and not with the same bytes. Check the object store and the network to it"
+              .formatted(location, MAX_READS));
     }
     throw new LostFile(location, "is damaged");
   }
