@@ -271,23 +271,26 @@ public record ArchivedLog(PartitionArchive archive, Downloads downloads) {
             });
   }
 
-  private static ByteBuffer committedOf(
-      LogSlice slice, long offset, List<AbortedTransaction> aborted) throws IOException {
+  static ByteBuffer committedOf(LogSlice slice, long offset, List<AbortedTransaction> aborted)
+      throws IOException {
     ByteBuffer all = ByteBuffer.allocate(slice.sizeInBytes());
     slice.file().read(all, 0);
     ByteBuffer kept = ByteBuffer.allocate(all.capacity());
+    long next = offset;
     for (int at = 0, size; at < all.limit(); at += size) {
       size = (int) BatchHeader.sizeInBytes(all, at);
       // The batch that stands for lost records also covers those that an earlier extent has saved.
+      // After a merge of extents, they are in the same block.
       boolean overlaps =
-          BatchHeader.recordCount(all, at) <= 0 && BatchHeader.baseOffset(all, at) < offset;
+          BatchHeader.recordCount(all, at) <= 0 && BatchHeader.baseOffset(all, at) < next;
       kept.put(
           overlaps || BatchHeader.isControl(all, at) || isAborted(all, at, aborted)
               ? BatchHeader.empty(
-                  Math.max(offset, BatchHeader.baseOffset(all, at)),
+                  Math.max(next, BatchHeader.baseOffset(all, at)),
                   BatchHeader.lastOffset(all, at),
                   BatchHeader.leaderEpoch(all, at))
               : all.slice(at, size));
+      next = BatchHeader.lastOffset(all, at) + 1;
     }
     return kept.flip();
   }
