@@ -65,6 +65,9 @@ public final class LocalPartitions implements ImageListener {
   /// store; and namesakes of logs that are being deleted. They are retried with the next image.
   private final Set<TopicPartition> unopened = new TreeSet<>();
 
+  /// Those of [#unopened] whose failure was logged. The others have only waited, as for a download.
+  private final Set<TopicPartition> loggedFailures = new HashSet<>();
+
   /// Replicas that may have a log in two directories, after a move that has failed. They get no
   /// role until the metadata names the one in use, because a start would take the other.
   private final Set<TopicPartition> unsettled = new HashSet<>();
@@ -345,7 +348,9 @@ public final class LocalPartitions implements ImageListener {
   }
 
   private void place(TopicPartition name, Topic topic, Partition placement, Config config) {
-    boolean isTriedAgain = unopened.remove(name);
+    if (!unopened.remove(name)) {
+      loggedFailures.remove(name);
+    }
     PartitionRegistration registration =
         new PartitionRegistration(
             placement.leader(),
@@ -393,19 +398,19 @@ public final class LocalPartitions implements ImageListener {
       LOG.debug("{} is offline with its directory", name, e);
     } catch (DiskFullException e) {
       unopened.add(name);
-      if (!isTriedAgain) {
+      if (loggedFailures.add(name)) {
         LOG.error("{} is offline until there is space for it: {}", name, e.getMessage());
       }
       reportUnopened(name, topic.id(), placement);
     } catch (LogDirectoryHangsException e) {
       unopened.add(name);
-      if (!isTriedAgain) {
+      if (loggedFailures.add(name)) {
         LOG.error("{} is offline for now: {}", name, e.getMessage());
       }
       // The heartbeat reports the disk. The replica has lost nothing.
     } catch (IOException e) {
       (isOneOfSeveral(placement) ? unreadable : unopened).add(name);
-      if (!isTriedAgain) {
+      if (loggedFailures.add(name)) {
         LOG.error("Cannot open the log of {}: {}", name, e.getMessage(), e);
       }
       reportUnopened(name, topic.id(), placement);
@@ -619,6 +624,7 @@ public final class LocalPartitions implements ImageListener {
     unreadable.remove(name);
     unsettled.remove(name);
     unopened.remove(name);
+    loggedFailures.remove(name);
     storage.moves().forget(name);
   }
 
