@@ -104,7 +104,8 @@ final class CommittedEntries {
     long index = chunk.getTermIndex().getIndex();
     if (!request.hasLastRaftConfigurationLogEntryProto()
         || division.getRaftLog().getLastCommittedIndex() >= index) {
-      return List.of(request);
+      // The engine declines this snapshot, and the node learns of the voters from its log.
+      return List.of(withoutVoters(request));
     }
     var changed = request.toBuilder();
     var voters = changed.getLastRaftConfigurationLogEntryProtoBuilder();

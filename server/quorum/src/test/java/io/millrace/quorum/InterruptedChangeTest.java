@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -224,6 +225,22 @@ final class InterruptedChangeTest {
       }
       quorum.commit("after");
       quorum.assertAllEqual();
+    }
+  }
+
+  /// They would replace the stored voters, and then be discarded by the next append.
+  @Test
+  void theVotersOfADeclinedSnapshotAreNotTaken() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 100)) {
+      TestQuorum.Node node = quorum.start(1, TestQuorum.voters(1));
+      quorum.commit("after the snapshot");
+      var request = InstallSnapshotRequestProto.newBuilder();
+      request.getSnapshotChunkBuilder().setDone(true).getTermIndexBuilder().setTerm(1).setIndex(0);
+      request.getLastRaftConfigurationLogEntryProtoBuilder().setIndex(1_000);
+
+      assertThat(CommittedEntries.withLastingVoters(division(node), request.build()))
+          .singleElement()
+          .matches(each -> !each.hasLastRaftConfigurationLogEntryProto());
     }
   }
 
