@@ -34,7 +34,7 @@ final class LayoutTest {
       Pattern.compile(" *@(Tag\\([^\"]|[a-z.]+\\.Tags?\\().*");
   private static final Pattern SUPERCLASS = Pattern.compile("\\bextends (?:\\w+\\.)*(\\w+Test)\\b");
   private static final Pattern TEST_METHOD =
-      Pattern.compile(" +@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b.*");
+      Pattern.compile(" +@([a-z.]+\\.)?(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b.*");
   private static final Pattern TYPE =
       Pattern.compile(" *([a-z]+ )*(class|record|interface) (\\w+).*");
 
@@ -65,6 +65,8 @@ final class LayoutTest {
         root,
         "cli/src/test/java/d/BaseTest.java",
         "@Tag(LONG)\nabstract class BaseTest {\n  @Test");
+    write(root, "cli/src/test/java/d/MixTest.java", "interface MixTest {\n  @Test");
+    write(root, "cli/src/test/java/d/Named.java", "class Named {\n  @org.junit.jupiter.api.Test");
     write(root, "cli/src/test/java/d/FullTest.java", "@org.junit.jupiter.api.Tag(\"long\")");
     write(root, "cli/src/test/java/d/ParentTest.java", "@Tag(\"chaos\")\nclass ParentTest {}");
     write(root, "cli/src/test/java/d/ChildTest.java", "class ChildTest extends ParentTest {}");
@@ -80,6 +82,8 @@ final class LayoutTest {
             each -> assertThat(each).startsWith("SomeTests has a test that never runs"),
             each -> assertThat(each).startsWith("OneTest has a test that never runs"),
             each -> assertThat(each).startsWith("TwoTest has a test that never runs"),
+            each -> assertThat(each).startsWith("MixTest has a test that never runs"),
+            each -> assertThat(each).startsWith("Named has a test that never runs"),
             each -> assertThat(each).startsWith("BaseTest has a test"),
             each -> assertThat(each).startsWith("BaseTest has a tag"),
             each -> assertThat(each).startsWith("FullTest has a tag"),
@@ -176,10 +180,12 @@ final class LayoutTest {
             indent == 0
                 ? type.group(3).equals(source.name) && source.name.matches(".*(Test|IT)")
                 : !line.contains("static ");
+        boolean isInterface = type.group(2).equals("interface");
+        String heir = (isInterface ? "implements " : "extends ") + type.group(3);
         runsByIndent.put(
             indent,
-            line.contains("abstract ")
-                ? all.stream().anyMatch(each -> each.text.contains("extends " + type.group(3)))
+            isInterface || line.contains("abstract ")
+                ? all.stream().anyMatch(each -> each.text.contains(heir))
                 : isFound);
       } else if (TEST_METHOD.matcher(line).matches()
           && !runsByIndent.getOrDefault(indent - 2, true)) {
