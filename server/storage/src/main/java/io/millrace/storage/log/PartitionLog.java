@@ -610,7 +610,9 @@ public final class PartitionLog {
   /// order of their markers.
   public Read<List<AbortedTransaction>> abortedTransactions(long fetchOffset, long upperBound)
       throws IOException {
-    return reads.aborted(fetchOffset, upperBound);
+    return reads
+        .aborted(fetchOffset, upperBound)
+        .then(known -> new ForgottenAborts(this).addTo(known, fetchOffset, upperBound));
   }
 
   /// Like [#abortedTransactions], for records that are on disk.
