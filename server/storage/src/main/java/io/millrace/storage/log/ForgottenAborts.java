@@ -36,7 +36,7 @@ record ForgottenAborts(PartitionLog log) {
         .map(
             snapshot -> {
               ProducerStates stored = new ProducerStates(Integer.MAX_VALUE);
-              snapshot.ifPresent(bytes -> ProducerSnapshot.read(bytes.slice(), stored, 0));
+              var _ = snapshot.map(bytes -> ProducerSnapshot.read(bytes.slice(), stored, 0));
               return complete(known, stored, remote, below);
             });
   }
@@ -83,10 +83,10 @@ record ForgottenAborts(PartitionLog log) {
           break;
         }
         batches = ByteBuffer.allocate(slice.sizeInBytes());
-        slice.file().read(batches, 0);
-        offset = slice.endOffset();
+        slice.file().read(batches, slice.position());
       }
       for (int at = 0; at < batches.limit(); at += (int) BatchHeader.sizeInBytes(batches, at)) {
+        offset = BatchHeader.lastOffset(batches, at) + 1;
         EndMarker marker = BatchHeader.isControl(batches, at) ? EndMarker.read(batches, at) : null;
         if (marker != null && marker.producerId() == producerId) {
           long last = BatchHeader.baseOffset(batches, at);

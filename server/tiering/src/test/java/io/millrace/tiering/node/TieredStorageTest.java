@@ -206,6 +206,44 @@ final class TieredStorageTest {
   }
 
   @Test
+  void anAbortCountsIfTheDiskHasLostTheTransactionAndTheStoreLacksItsMarker() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create(
+          "cold", 1, 1, Map.of("remote.storage.enable", "true", "internal.segment.bytes", "4000"));
+      site.run(
+          client -> {
+            try (Transactions transactions = client.transactions("t")) {
+              assertThatThrownBy(
+                      () ->
+                          transactions.run(
+                              each -> {
+                                each.send(client.topic("cold"), "k", "aborted").join();
+                                StoreCluster.values(0, 20)
+                                    .forEach(value -> client.topic("cold").send("k", value));
+                                site.await("the upload", () -> site.archive("cold").end() == 21);
+                                site.store.faults().set(Fault.LOST_RESPONSE, Request.PUT);
+                                throw new IllegalStateException("abort");
+                              }))
+                  .hasMessage("abort");
+            }
+          });
+      SimulatedCluster.Node node = site.leader("cold");
+      site.await(() -> site.log(node, "cold").logEndOffset() == 22);
+      Path first = site.log(node, "cold").view().segments().first().file().path();
+      node.stop();
+      site.await(() -> !node.host().isUp());
+      node.host().disk().files(Path.of("/")).stream()
+          .filter(
+              file -> file.equals(first) || file.toString().matches(".*/cold-0/.*(index|snapshot)"))
+          .forEach(file -> node.host().disk().tamper(file, Optional.empty()));
+      node.restart();
+      site.await(node::isServing);
+
+      assertThat(site.read("cold")).isEqualTo(StoreCluster.values(0, 20));
+    }
+  }
+
+  @Test
   void twoLeadersLeaveNoOverlapAndDeletionGoesOn() {
     try (StoreCluster site = withColdTopic(3, 20, "backup.history.ms", "0")) {
       SimulatedCluster.Node first = site.leader("cold");
