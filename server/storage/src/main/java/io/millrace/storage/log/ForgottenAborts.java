@@ -16,14 +16,14 @@ import java.util.Optional;
 
 /// Finds the aborted transactions that neither tier lists. A damaged log may have lost the
 /// beginning of a transaction, which the store has, while the marker is not uploaded yet.
-record ForgottenAborts(PartitionLog log) {
+record ForgottenAborts(LogView view, TieredReads reads, RemoteLog.LocalProducers producers) {
   private static final int READ_BYTES = 1 << 20;
 
   /// Completes the aborted transactions that may have records from `from` up to `bound`.
   Read<List<AbortedTransaction>> addTo(List<AbortedTransaction> known, long from, long bound)
       throws IOException {
-    long start = log.logStartOffset();
-    RemoteLog remote = from < start ? log.remote() : null;
+    long start = view.startOffset();
+    RemoteLog remote = from < start ? reads.remote() : null;
     long below = Math.min(start, bound);
     if (remote == null
         || remote.endOffset() < start
@@ -68,17 +68,17 @@ record ForgottenAborts(PartitionLog log) {
   }
 
   private boolean isKnownLocally(long producerId, long first) throws IOException {
-    ProducerState local = log.reshaping().replayProducersTo(log.logStartOffset()).get(producerId);
+    ProducerState local = producers.at(view.startOffset()).get(producerId);
     return local != null && local.currentTransactionFirstOffset() == first;
   }
 
   /// Empty unless the producer's next marker from the offset `from` on is an abort.
   private Optional<AbortedTransaction> findAbort(long producerId, long first, long from)
       throws IOException {
-    long end = log.logEndOffset();
+    long end = view.endOffset();
     for (long offset = from; offset < end; ) {
       ByteBuffer batches;
-      try (LogSlice slice = log.readLocal(offset, READ_BYTES, end)) {
+      try (LogSlice slice = reads.readLocal(offset, READ_BYTES, end)) {
         if (slice.sizeInBytes() == 0) {
           break;
         }

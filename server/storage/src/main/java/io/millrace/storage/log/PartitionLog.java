@@ -610,9 +610,11 @@ public final class PartitionLog {
   /// order of their markers.
   public Read<List<AbortedTransaction>> abortedTransactions(long fetchOffset, long upperBound)
       throws IOException {
+    var forgotten =
+        new ForgottenAborts(view, reads, offset -> reshaping().replayProducersTo(offset));
     return reads
         .aborted(fetchOffset, upperBound)
-        .then(known -> new ForgottenAborts(this).addTo(known, fetchOffset, upperBound));
+        .then(known -> forgotten.addTo(known, fetchOffset, upperBound));
   }
 
   /// Like [#abortedTransactions], for records that are on disk.
