@@ -130,7 +130,7 @@ final class InterruptedChangeTest {
     }
   }
 
-  /// The node that leaves is no candidate. With the longest log it would vote for nobody either.
+  /// A removed voter cannot be elected. With the longest log it would also reject all candidates.
   @Test
   void theRemovedNodeIsNotTheOnlyOneToLearnOfItsRemoval() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
