@@ -1,14 +1,12 @@
 package io.millrace.quorum;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
 /// Protects a voter's log from a majority that has continued from a backup. That majority must not
@@ -73,52 +71,6 @@ final class CommittedEntries {
     if (division.getRaftLog().getLastCommittedIndex() < theirs.getIndex()) {
       replaced.keep(own, request.getSnapshotChunk().getTotalSize());
     }
-  }
-
-  /// The engine takes the voters from every chunk of a snapshot, even from one that it refuses. A
-  /// late chunk would undo the changes since. It also forces a file each time, so the chunks
-  /// between the first and the last lose their voters too.
-  static InstallSnapshotRequestProto withoutStaleVoters(
-      RaftServer.Division division, InstallSnapshotRequestProto request) {
-    long ownIndex = division.getRaftConf().getLogEntryIndex();
-    boolean isStale =
-        request.getLeaderTerm() < division.getInfo().getCurrentTerm()
-            || (request.getLastRaftConfigurationLogEntryProto().getIndex() < ownIndex
-                && ownIndex <= division.getRaftLog().getLastCommittedIndex());
-    var chunk = request.getSnapshotChunk();
-    return isStale || (chunk.getRequestIndex() > 0 && !chunk.getDone())
-        ? withoutVoters(request)
-        : request;
-  }
-
-  /// Returns the requests that the engine gets in place of a chunk. They keep a node from having
-  /// the snapshot together with the voters from before it: with so long a log, it would win an
-  /// election among those.
-  ///
-  /// The leader sends its newest voters. If their entry is later than the snapshot, the next append
-  /// would discard them, so they get the index of the snapshot. The engine stores them after the
-  /// chunk, so a snapshot of one chunk is preceded by a request that the engine declines.
-  static List<InstallSnapshotRequestProto> withLastingVoters(
-      RaftServer.Division division, InstallSnapshotRequestProto request) {
-    var chunk = request.getSnapshotChunk();
-    long index = chunk.getTermIndex().getIndex();
-    if (!request.hasLastRaftConfigurationLogEntryProto()
-        || division.getRaftLog().getLastCommittedIndex() >= index) {
-      // The engine declines this snapshot, and the node learns of the voters from its log.
-      return List.of(withoutVoters(request));
-    }
-    var changed = request.toBuilder();
-    var voters = changed.getLastRaftConfigurationLogEntryProtoBuilder();
-    voters.setIndex(Math.min(voters.getIndex(), index));
-    if (chunk.getRequestIndex() > 0 || !chunk.getDone()) {
-      return List.of(changed.build());
-    }
-    changed.getSnapshotChunkBuilder().getTermIndexBuilder().setIndex(RaftLog.INVALID_LOG_INDEX);
-    return List.of(changed.build(), withoutVoters(request));
-  }
-
-  private static InstallSnapshotRequestProto withoutVoters(InstallSnapshotRequestProto request) {
-    return request.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
   }
 
   /// Whether two committed entries cannot be in the same log, in which terms never decrease.

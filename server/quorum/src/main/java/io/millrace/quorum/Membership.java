@@ -69,6 +69,10 @@ final class Membership {
   @GuardedBy("lock")
   private int changes;
 
+  /// Whether the engine has had voters from a log entry or a snapshot.
+  @GuardedBy("lock")
+  private boolean hadStoredVoters;
+
   private enum Response {
     /// The node is an observer or a voter.
     CONFIRMED,
@@ -114,6 +118,13 @@ final class Membership {
     lock.lock();
     try {
       RaftConfiguration newest = engine.division().getRaftConf();
+      if (hadStoredVoters && newest.getLogEntryIndex() < 0) {
+        // An append has discarded the voters of an unfinished snapshot. The engine falls back to
+        // those in the settings, which may be long out of date, until the log brings others.
+        engine.standForElection(false);
+        return;
+      }
+      hadStoredVoters = newest.getLogEntryIndex() >= 0;
       boolean votes = isAmong(newest.getCurrentPeers());
       engine.standForElection(
           votes && changes == 0 && !(isCatchingUp && newest.getCurrentPeers().size() == 1));

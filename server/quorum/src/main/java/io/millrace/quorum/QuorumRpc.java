@@ -5,6 +5,7 @@ import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.quorum.append.AppendAssembler;
 import io.millrace.quorum.append.AppendPart;
 import io.millrace.quorum.engine.Followers;
+import io.millrace.quorum.engine.SnapshotVoters;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -469,9 +470,7 @@ final class QuorumRpc implements RaftServerRpc {
         }
       }
       RaftServer.Division division = division(request.getServerRequest());
-      List<InstallSnapshotRequestProto> steps =
-          CommittedEntries.withLastingVoters(
-              division, CommittedEntries.withoutStaleVoters(division, request));
+      List<InstallSnapshotRequestProto> steps = SnapshotVoters.requestsFor(division, request);
       return wiring.whileVotersChange(() -> install(steps));
     } finally {
       installing.unlock();

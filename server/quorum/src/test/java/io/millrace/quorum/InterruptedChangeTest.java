@@ -9,12 +9,15 @@ import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.quorum.engine.EngineInternals;
+import io.millrace.quorum.engine.SnapshotVoters;
+import java.lang.reflect.Method;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
@@ -234,13 +237,37 @@ final class InterruptedChangeTest {
     try (TestQuorum quorum = new TestQuorum(directory, 100)) {
       TestQuorum.Node node = quorum.start(1, TestQuorum.voters(1));
       quorum.commit("after the snapshot");
-      var request = InstallSnapshotRequestProto.newBuilder();
+      var request = InstallSnapshotRequestProto.newBuilder().setLeaderTerm(1_000);
       request.getSnapshotChunkBuilder().setDone(true).getTermIndexBuilder().setTerm(1).setIndex(0);
       request.getLastRaftConfigurationLogEntryProtoBuilder().setIndex(1_000);
 
-      assertThat(CommittedEntries.withLastingVoters(division(node), request.build()))
+      assertThat(SnapshotVoters.requestsFor(division(node), request.build()))
           .singleElement()
           .matches(each -> !each.hasLastRaftConfigurationLogEntryProto());
+    }
+  }
+
+  /// The first node was restarted during a snapshot, and the next append discards its voters. In
+  /// its settings it is the only voter.
+  @Test
+  void aNodeWhoseStoredVotersWereDiscardedDoesNotElectItself() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      startTwo(quorum).addVoter(SECOND, Deadline.NEVER);
+      quorum.awaitEverywhere(quorum.commit("with two"));
+      quorum.kill(2);
+      quorum.kill(1);
+      TestQuorum.Node node = quorum.start(1, TestQuorum.voters(1));
+      RaftServer.Division first = division(node);
+      Object state = EngineInternals.field(first, "state");
+      Method discard = EngineInternals.method(state, "truncate", long.class);
+
+      ((Membership) EngineInternals.field(node.log(), "membership"))
+          .whileVotersChange(() -> assertThatCode(() -> discard.invoke(state, 0)))
+          .doesNotThrowAnyException();
+
+      assertThat(first.getRaftConf().getCurrentPeers()).hasSize(1);
+      Object role = EngineInternals.field(first, "role");
+      assertThat((AtomicBoolean) EngineInternals.field(role, "pauseLeaderElection")).isTrue();
     }
   }
 
