@@ -13,13 +13,17 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the aborted transactions that neither tier lists. A damaged log may have lost the
 /// beginning of a transaction, which the store has, while the marker is not uploaded yet.
 record ForgottenAborts(LogView view, TieredReads reads, RemoteLog.LocalProducers producers) {
   private static final int READ_BYTES = 1 << 20;
 
-  /// Completes the aborted transactions that may have records from `from` up to `bound`.
+  private record Marker(long offset, boolean isCommit) {}
+
+  /// Completes the aborted transactions that may have records from `from` up to `bound`. Pending
+  /// while a forgotten transaction is open.
   Read<List<AbortedTransaction>> addTo(List<AbortedTransaction> known, long from, long bound)
       throws IOException {
     long start = view.startOffset();
@@ -31,33 +35,49 @@ record ForgottenAborts(LogView view, TieredReads reads, RemoteLog.LocalProducers
         || remote.openFrom() >= below) {
       return Read.ready(known);
     }
-    return remote
-        .producers()
-        .map(
-            snapshot -> {
-              ProducerStates stored = new ProducerStates(Integer.MAX_VALUE);
-              var _ = snapshot.map(bytes -> ProducerSnapshot.read(bytes.slice(), stored, 0));
-              return complete(known, stored, remote, below);
-            });
+    try {
+      return remote.producers().then(snapshot -> complete(known, decode(snapshot), remote, below));
+    } catch (OffsetOutOfRangeException _) {
+      // More was uploaded and deleted meanwhile. The reader's own offset is not out of range.
+      return new Read.Pending<>(_ -> {}, null);
+    }
   }
 
-  private List<AbortedTransaction> complete(
+  private static ProducerStates decode(Optional<ByteBuffer> snapshot) throws IOException {
+    ProducerStates stored = new ProducerStates(Integer.MAX_VALUE);
+    if (snapshot.isPresent() && !ProducerSnapshot.read(snapshot.get().slice(), stored, 0)) {
+      throw new IOException("the producer snapshot in the store cannot be read");
+    }
+    return stored;
+  }
+
+  private Read<List<AbortedTransaction>> complete(
       List<AbortedTransaction> known, ProducerStates stored, RemoteLog remote, long below)
       throws IOException {
     List<AbortedTransaction> all = new ArrayList<>(known);
+    ProducerStates local = producers.at(view.startOffset());
     for (ProducerState producer : stored.all()) {
       long id = producer.producerId();
       long first = producer.currentTransactionFirstOffset();
-      if (first >= 0
-          && first < below
-          && !AbortedTransaction.anyContains(known, id, first)
-          && !remote.hasUnmarkedAborts(first, first + 1)
-          && !isKnownLocally(id, first)) {
-        findAbort(id, first, remote.endOffset()).ifPresent(found -> replace(all, found));
+      if (first < 0
+          || first >= below
+          || isOpenFrom(local.get(id), first)
+          || AbortedTransaction.anyContains(known, id, first)
+          || remote.hasUnmarkedAborts(first, first + 1)) {
+        continue;
+      }
+      Optional<Marker> marker = findMarker(id, remote.endOffset());
+      if (marker.isEmpty()) {
+        // The last stable offset does not hold these records back.
+        return new Read.Pending<>(
+            _ -> {},
+            "the transaction of producer %d from offset %d on is still open".formatted(id, first));
+      } else if (!marker.get().isCommit()) {
+        replace(all, new AbortedTransaction(id, first, marker.get().offset(), first));
       }
     }
     all.sort(Comparator.comparingLong(AbortedTransaction::lastOffset));
-    return all;
+    return Read.ready(all);
   }
 
   /// The log lists the transaction too if it has later records of it. A client removes one entry at
@@ -67,14 +87,12 @@ record ForgottenAborts(LogView view, TieredReads reads, RemoteLog.LocalProducers
     all.add(found);
   }
 
-  private boolean isKnownLocally(long producerId, long first) throws IOException {
-    ProducerState local = producers.at(view.startOffset()).get(producerId);
-    return local != null && local.currentTransactionFirstOffset() == first;
+  private static boolean isOpenFrom(@Nullable ProducerState producer, long first) {
+    return producer != null && producer.currentTransactionFirstOffset() == first;
   }
 
-  /// Empty unless the producer's next marker from the offset `from` on is an abort.
-  private Optional<AbortedTransaction> findAbort(long producerId, long first, long from)
-      throws IOException {
+  /// The producer's next marker from the offset `from` on.
+  private Optional<Marker> findMarker(long producerId, long from) throws IOException {
     long end = view.endOffset();
     for (long offset = from; offset < end; ) {
       ByteBuffer batches;
@@ -89,10 +107,7 @@ record ForgottenAborts(LogView view, TieredReads reads, RemoteLog.LocalProducers
         offset = BatchHeader.lastOffset(batches, at) + 1;
         EndMarker marker = BatchHeader.isControl(batches, at) ? EndMarker.read(batches, at) : null;
         if (marker != null && marker.producerId() == producerId) {
-          long last = BatchHeader.baseOffset(batches, at);
-          return marker.isCommit()
-              ? Optional.empty()
-              : Optional.of(new AbortedTransaction(producerId, first, last, first));
+          return Optional.of(new Marker(BatchHeader.baseOffset(batches, at), marker.isCommit()));
         }
       }
     }

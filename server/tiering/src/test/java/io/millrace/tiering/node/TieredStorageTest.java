@@ -8,11 +8,13 @@ import io.millrace.broker.fixture.MetricsPage;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedQuorum;
 import io.millrace.broker.fixture.StoreCluster;
+import io.millrace.client.Client;
 import io.millrace.client.Transactions;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.internal.access.Machinery;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;
 import io.millrace.host.StoreAddress;
@@ -25,6 +27,7 @@ import io.millrace.simulator.StoreFaults.Fault;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.Read;
 import io.millrace.storage.segment.AbortedTransaction;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +35,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -205,42 +210,67 @@ final class TieredStorageTest {
     }
   }
 
-  @Test
-  void anAbortCountsIfTheDiskHasLostTheTransactionAndTheStoreLacksItsMarker() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAbortCountsIfTheDiskHasLostTheTransactionAndTheStoreLacksItsMarker(boolean isStillOpen) {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create(
           "cold", 1, 1, Map.of("remote.storage.enable", "true", "internal.segment.bytes", "4000"));
-      site.run(
-          client -> {
-            try (Transactions transactions = client.transactions("t")) {
-              assertThatThrownBy(
-                      () ->
-                          transactions.run(
-                              each -> {
-                                each.send(client.topic("cold"), "k", "aborted").join();
-                                StoreCluster.values(0, 20)
-                                    .forEach(value -> client.topic("cold").send("k", value));
-                                site.await("the upload", () -> site.archive("cold").end() == 21);
-                                site.store.faults().set(Fault.LOST_RESPONSE, Request.PUT);
-                                throw new IllegalStateException("abort");
-                              }))
-                  .hasMessage("abort");
-            }
-          });
+      AtomicBoolean mayAbort = new AtomicBoolean();
+      var producer = site.host.tasks().start("producer", () -> abortWhen(site, mayAbort::get));
+      site.await(() -> site.archive("cold").end() == 21);
+      site.store.faults().set(Fault.LOST_RESPONSE, Request.PUT);
       SimulatedCluster.Node node = site.leader("cold");
-      site.await(() -> site.log(node, "cold").logEndOffset() == 22);
-      Path first = site.log(node, "cold").view().segments().first().file().path();
-      node.stop();
-      site.await(() -> !node.host().isUp());
-      node.host().disk().files(Path.of("/")).stream()
-          .filter(
-              file -> file.equals(first) || file.toString().matches(".*/cold-0/.*(index|snapshot)"))
-          .forEach(file -> node.host().disk().tamper(file, Optional.empty()));
-      node.restart();
-      site.await(node::isServing);
+      mayAbort.set(!isStillOpen);
+      site.await(() -> isStillOpen || site.log(node, "cold").logEndOffset() == 22);
+      loseFirstSegment(site, node);
 
+      if (isStillOpen) {
+        PartitionLog log = site.log(node, "cold");
+        assertThatThrownBy(() -> site.ask(_ -> abortedWithin(site, log, Duration.ofSeconds(5))))
+            .hasMessageEndingWith("from offset 0 on is still open");
+        mayAbort.set(true);
+      }
+      site.await(() -> producer.isDone() && site.log(node, "cold").logEndOffset() == 22);
       assertThat(site.read("cold")).isEqualTo(StoreCluster.values(0, 20));
     }
+  }
+
+  /// Writes one record in a transaction, and twenty outside of it.
+  private static void abortWhen(StoreCluster site, BooleanSupplier condition) {
+    try (Client client = site.connect(true);
+        Transactions transactions = client.transactions("t")) {
+      assertThatThrownBy(
+              () ->
+                  transactions.run(
+                      each -> {
+                        each.send(client.topic("cold"), "k", "aborted").join();
+                        StoreCluster.values(0, 20)
+                            .forEach(value -> client.topic("cold").send("k", value));
+                        site.await("the abort", condition);
+                        throw new IllegalStateException("abort");
+                      }))
+          .hasMessage("abort");
+    }
+  }
+
+  private static void loseFirstSegment(StoreCluster site, SimulatedCluster.Node node) {
+    Path first = site.log(node, "cold").view().segments().first().file().path();
+    node.stop();
+    site.await(() -> !node.host().isUp());
+    node.host().disk().files(Path.of("/")).stream()
+        .filter(
+            file -> file.equals(first) || file.toString().matches(".*/cold-0/.*(index|snapshot)"))
+        .forEach(file -> node.host().disk().tamper(file, Optional.empty()));
+    node.restart();
+    site.await(node::isServing);
+  }
+
+  private static List<AbortedTransaction> abortedWithin(
+      StoreCluster site, PartitionLog log, Duration time) throws IOException, InterruptedException {
+    Clock clock = site.host.clock();
+    return Read.await(clock, clock.deadlineIn(time), () -> log.abortedTransactions(0, 21))
+        .orThrow();
   }
 
   @Test
