@@ -46,6 +46,18 @@ final class ExcusesTest {
     }
   }
 
+  @Test
+  void aFollowerMayLackNoMoreThanTheLeaderMay() {
+    SmallHistory history = newHistory();
+    history.topic.partition(0).trimmedTo = 1;
+    TopicAudit leader = history.without();
+    leader.settle();
+
+    leader.checkReplica(new ReplicaStart("node2", history.topic.id, 0, 1));
+    assertThatThrownBy(() -> leader.checkReplica(new ReplicaStart("node2", history.topic.id, 0, 2)))
+        .hasMessageContaining("is lost on node2");
+  }
+
   private static SmallHistory newHistory() {
     SmallHistory history = new SmallHistory();
     history.write("a", "b", "c");

@@ -167,6 +167,20 @@ public final class TopicAudit {
                 .formatted(entry));
   }
 
+  /// Checks that a replica, which may lead next, has not deleted more than it may.
+  ///
+  /// @param start from before the topic was read
+  public void checkReplica(ReplicaStart start) {
+    if (start.topicId().equals(topic.id)) {
+      Optional<Entry> lost = kept(start.partition(), 0, start.offset() - 1).findFirst();
+      Checks.require(
+          lost.isEmpty(),
+          () ->
+              "%s is lost on %s, whose log begins at offset %d"
+                  .formatted(lost.orElseThrow(), start.node(), start.offset()));
+    }
+  }
+
   /// Checks a record that a table or a mirror has. The topic must have committed it.
   void checkCommitted(String audit, Entry entry) {
     boolean mayBeOfNamesake = entry.isByName && entry.topic != topic;

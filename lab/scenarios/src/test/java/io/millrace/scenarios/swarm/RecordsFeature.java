@@ -12,6 +12,7 @@ import io.millrace.client.record.Receipt;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.scenarios.oracle.Entry;
 import io.millrace.scenarios.oracle.Ledger;
+import io.millrace.scenarios.oracle.ReplicaStart;
 import io.millrace.scenarios.oracle.TopicAudit;
 import io.millrace.scenarios.oracle.TopicKind;
 import io.millrace.simulator.SimulatedHost;
@@ -184,10 +185,12 @@ final class RecordsFeature implements Feature {
   }
 
   private void checkRecords() {
+    List<ReplicaStart> starts = ReplicaStart.allOf(world.site().cluster());
     List<TopicAudit> audits =
         world.topics("").stream().map(name -> TopicReader.read(world, world.site(), name)).toList();
     world.attend();
     world.ledger().settle(audits);
+    audits.forEach(audit -> starts.forEach(audit::checkReplica));
   }
 
   @Override
