@@ -13,7 +13,6 @@ enum PlantedBug {
   HIGH_WATERMARK_TOO_HIGH,
   NO_DIVERGENCE_CHECK,
   ISR_GROWS_EARLY,
-  ISR_SHRINKS_UNTOLD,
   ACKNOWLEDGES_ERRORS,
   REPLICATED_IS_DURABLE,
 
@@ -53,6 +52,8 @@ enum PlantedBug {
   // Code that is left out.
   ACKNOWLEDGES_BEFORE_COMMIT(
       "io.millrace.replication.LedPartition", "awaitCommitted", Instead.ANSWERS_NO_ERROR),
+  ISR_SHRINKS_UNTOLD(
+      "io.millrace.replication.InSyncReplicas", "mayBeInSync", Instead.ANSWERS_FALSE),
   COMMITS_WITH_TOO_FEW_REPLICAS(
       "io.millrace.replication.LedPartition", "hasEnoughReplicas", Instead.ANSWERS_TRUE),
   FORGETS_PRODUCERS_WHEN_IT_STARTS(

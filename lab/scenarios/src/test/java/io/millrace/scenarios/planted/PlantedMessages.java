@@ -9,7 +9,6 @@ import io.millrace.metadata.Partition;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.AlterPartitionRequest;
-import io.millrace.protocol.message.AlterPartitionResponse;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.EndTxnRequest;
 import io.millrace.protocol.message.ErrorCode;
@@ -67,7 +66,7 @@ final class PlantedMessages implements PlantedNet.Messages {
           SHOWS_ABORTED,
           SHOWS_UNDECIDED ->
           ApiKey.FETCH;
-      case ISR_GROWS_EARLY, ISR_SHRINKS_UNTOLD -> ApiKey.ALTER_PARTITION;
+      case ISR_GROWS_EARLY -> ApiKey.ALTER_PARTITION;
       case SAME_PRODUCER_ID -> ApiKey.INIT_PRODUCER_ID;
       case END_TOO_LOW -> ApiKey.LIST_OFFSETS;
       case FORGETS_COMMITS -> ApiKey.OFFSET_COMMIT;
@@ -199,9 +198,7 @@ final class PlantedMessages implements PlantedNet.Messages {
   private AlterPartitionRequest.PartitionData alter(
       AlterPartitionRequest.PartitionData data, Partition partition) {
     List<AlterPartitionRequest.BrokerState> isr = new ArrayList<>(data.newIsrWithEpochs());
-    List<Integer> added =
-        bug == PlantedBug.ISR_GROWS_EARLY ? partition.replicas() : partition.isr();
-    for (int id : added) {
+    for (int id : partition.replicas()) {
       boolean isThere = isr.stream().anyMatch(member -> member.brokerId() == id);
       boolean isActive = image.get().broker(id).filter(Broker::isActive).isPresent();
       if (!isThere && isActive) {
@@ -251,8 +248,6 @@ final class PlantedMessages implements PlantedNet.Messages {
     return switch (response) {
       case ProduceResponse produce when bug == PlantedBug.ACKNOWLEDGES_ERRORS -> cheerful(produce);
       case FetchResponse fetch -> fetch((FetchRequest) request, fetch);
-      case AlterPartitionResponse alter when bug == PlantedBug.ISR_SHRINKS_UNTOLD ->
-          asAsked((AlterPartitionRequest) request, alter);
       case InitProducerIdResponse init
           when ((InitProducerIdRequest) request).transactionalId() == null
               && init.errorCode() == ErrorCode.NONE.code() ->
@@ -325,28 +320,6 @@ final class PlantedMessages implements PlantedNet.Messages {
     int at = Batches.RECORDS - 1;
     bytes.put(at, (byte) (bytes.get(at) ^ 1));
     return data.toBuilder().records(new RecordData.Buffer(bytes)).build();
-  }
-
-  private static ApiMessage asAsked(
-      AlterPartitionRequest request, AlterPartitionResponse response) {
-    List<AlterPartitionResponse.TopicData> topics = new ArrayList<>();
-    for (AlterPartitionResponse.TopicData topic : response.topics()) {
-      List<AlterPartitionResponse.PartitionData> partitions = new ArrayList<>();
-      for (AlterPartitionResponse.PartitionData data : topic.partitions()) {
-        List<Integer> asked =
-            request.topics().stream()
-                .filter(other -> other.topicId().equals(topic.topicId()))
-                .flatMap(other -> other.partitions().stream())
-                .filter(other -> other.partitionIndex() == data.partitionIndex())
-                .flatMap(other -> other.newIsrWithEpochs().stream())
-                .map(AlterPartitionRequest.BrokerState::brokerId)
-                .toList();
-        boolean isDone = data.errorCode() == ErrorCode.NONE.code() && !asked.isEmpty();
-        partitions.add(isDone ? data.toBuilder().isr(asked).build() : data);
-      }
-      topics.add(topic.toBuilder().partitions(partitions).build());
-    }
-    return response.toBuilder().topics(topics).build();
   }
 
   private static ApiMessage tooLow(ListOffsetsResponse response) {
