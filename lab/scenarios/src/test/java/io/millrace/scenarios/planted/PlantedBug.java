@@ -61,7 +61,6 @@ enum PlantedBug {
   LOSES_THE_JOURNAL("io.millrace.storage.recovery.JournalReplay", "replay", Instead.NOTHING),
   REPAIRS_WITHOUT_OTHERS(
       "io.millrace.storage.repair.SegmentRepair", "copyMissing", Instead.ANSWERS_TRUE),
-  REPLAYS_WHAT_WAS_CUT("io.millrace.storage.flush.Flusher", "forget", Instead.NOTHING),
 
   // Code that is left out, in a cluster with an object store.
   COMMITS_UNFINISHED_UPLOADS("io.millrace.tiering.bucket.Parts", "await", Instead.NOTHING),

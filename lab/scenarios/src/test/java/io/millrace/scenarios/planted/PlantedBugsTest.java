@@ -1,6 +1,7 @@
 package io.millrace.scenarios.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedJvm;
@@ -50,6 +51,14 @@ class PlantedBugsTest {
             : PlantedBugsRun.search(bug, SEEDS);
     System.out.println(line);
     assertThat(PlantedBugsRun.isFound(line)).as(line).isTrue();
+  }
+
+  /// Most bugs are planted only in the long run, so a renamed method would be noticed late.
+  @Test
+  void everyOmissionMatchesTheCode() {
+    assertThat(Stream.of(PlantedBug.values()).flatMap(bug -> bug.omission().stream()))
+        .isNotEmpty()
+        .allSatisfy(each -> assertThatCode(() -> each.write(directory)).doesNotThrowAnyException());
   }
 
   /// The planting mechanism changes nothing by itself. The code that this bug omits is present in
