@@ -11,6 +11,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.replication.LedPartition;
 import io.millrace.replication.Partitions;
+import io.millrace.storage.log.Read;
 import io.millrace.storage.producer.ActiveProducer;
 import java.io.Closeable;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class HangingTransactions implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(HangingTransactions.class);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
 
   private final Clock clock;
   private final Partitions partitions;
@@ -94,14 +97,34 @@ public final class HangingTransactions implements Closeable {
     }
   }
 
-  private static List<Open> openIn(LedPartition partition) {
-    if (partition.isMirrored() || partition.log().firstUnstableOffset() == Long.MAX_VALUE) {
+  private List<Open> openIn(LedPartition partition) throws InterruptedException {
+    if (partition.isMirrored()) {
       return List.of();
     }
-    return partition.log().activeProducers().stream()
-        .filter(producer -> producer.transactionStartOffset() >= 0)
+    Map<Long, ActiveProducer> open = new LinkedHashMap<>();
+    forgottenIn(partition).forEach(each -> open.put(each.producerId(), each));
+    // One marker ends both, so the later transaction decides.
+    if (partition.log().firstUnstableOffset() != Long.MAX_VALUE) {
+      partition.log().activeProducers().stream()
+          .filter(each -> each.transactionStartOffset() >= 0)
+          .forEach(each -> open.put(each.producerId(), each));
+    }
+    return open.values().stream()
         .map(producer -> new Open(partition.name(), partition.topicId(), producer))
         .toList();
+  }
+
+  private List<ActiveProducer> forgottenIn(LedPartition partition) throws InterruptedException {
+    try {
+      return Read.await(clock, clock.deadlineIn(STORE_TIMEOUT), partition.log()::forgottenProducers)
+          .orThrow();
+    } catch (IOException e) {
+      LOG.warn(
+          "Cannot find out which transactions of {} only the store knows, and will try again: {}",
+          partition.name(),
+          e.getMessage());
+      return List.of();
+    }
   }
 
   private void examine(Map<Open, Watch> due) throws InterruptedException {
@@ -138,7 +161,8 @@ public final class HangingTransactions implements Closeable {
   }
 
   private void abortIfOpen(Open open) throws InterruptedException {
-    if (partitions.find(open.partition).filter(led -> openIn(led).contains(open)).isEmpty()) {
+    Optional<LedPartition> led = partitions.find(open.partition);
+    if (led.isEmpty() || !openIn(led.get()).contains(open)) {
       return;
     }
     ActiveProducer producer = open.producer;

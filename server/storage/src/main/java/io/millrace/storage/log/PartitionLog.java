@@ -610,11 +610,18 @@ public final class PartitionLog {
   /// order of their markers.
   public Read<List<AbortedTransaction>> abortedTransactions(long fetchOffset, long upperBound)
       throws IOException {
-    var forgotten =
-        new ForgottenAborts(view, reads, offset -> reshaping().replayProducersTo(offset));
     return reads
         .aborted(fetchOffset, upperBound)
-        .then(known -> forgotten.addTo(known, fetchOffset, upperBound));
+        .then(known -> forgotten().addAborted(known, fetchOffset, upperBound));
+  }
+
+  /// The producers with an open transaction that only the store knows, because this log is damaged.
+  public Read<List<ActiveProducer>> forgottenProducers() throws IOException {
+    return forgotten().open();
+  }
+
+  private ForgottenTransactions forgotten() {
+    return new ForgottenTransactions(view, reads, offset -> reshaping().replayProducersTo(offset));
   }
 
   /// Like [#abortedTransactions], for records that are on disk.

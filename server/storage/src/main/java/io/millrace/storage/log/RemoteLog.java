@@ -47,6 +47,10 @@ public interface RemoteLog {
   /// restore or of lost records.
   boolean hasUnmarkedAborts(long from, long bound);
 
+  /// Whether the transaction that begins at `first` may have ended in the store although no marker
+  /// there says so.
+  boolean mayHaveEndedUnmarked(long first);
+
   /// The transactions whose markers the store has lost around this offset. Each names a lost offset
   /// for its marker. [#abortedTransactions] has the last word on their outcomes.
   ///

@@ -122,9 +122,19 @@ public record RemoteLogs(
 
     @Override
     public boolean hasUnmarkedAborts(long from, long bound) {
+      return isUndone(from, bound) || log.archive().extents().stream().anyMatch(Extent::isSkipped);
+    }
+
+    @Override
+    public boolean mayHaveEndedUnmarked(long first) {
+      return isUndone(first, first + 1)
+          || log.archive().extents().stream()
+              .anyMatch(each -> each.isSkipped() && each.endOffset() > first);
+    }
+
+    private boolean isUndone(long from, long bound) {
       return log.archive().restored().undone().stream()
-              .anyMatch(each -> each.firstOffset() < bound && each.lastOffset() >= from)
-          || log.archive().extents().stream().anyMatch(Extent::isSkipped);
+          .anyMatch(each -> each.firstOffset() < bound && each.lastOffset() >= from);
     }
 
     @Override

@@ -236,6 +236,53 @@ final class TieredStorageTest {
     }
   }
 
+  @Test
+  void aTransactionWhoseBeginningOnlyTheStoreHasIsAbortedIfItsMarkerIsLost() {
+    try (StoreCluster site = new StoreCluster(1, "transaction.max.timeout.ms", "60000")) {
+      site.create("cold", 1, 1, Map.of("remote.storage.enable", "true"));
+      AtomicBoolean mayAbort = new AtomicBoolean();
+      var producer = site.host.tasks().start("producer", () -> abortWhen(site, mayAbort::get));
+      site.await(() -> site.archive("cold").end() == 21);
+      site.store.faults().set(Fault.LOST_RESPONSE, Request.PUT);
+      SimulatedCluster.Node node = site.leader("cold");
+      mayAbort.set(true);
+      site.await(() -> producer.isDone() && site.log(node, "cold").logEndOffset() == 22);
+      loseFirstSegment(site, node);
+
+      // The store ends before the log begins.
+      PartitionLog log = site.log(node, "cold");
+      assertThatThrownBy(() -> site.ask(_ -> abortedWithin(site, log, Duration.ofSeconds(5))))
+          .hasMessageEndingWith("being downloaded from the store");
+
+      site.store.faults().clear(Fault.LOST_RESPONSE);
+      site.write("cold", 20, 21);
+
+      assertThat(site.read("cold")).isEqualTo(StoreCluster.values(0, 21));
+    }
+  }
+
+  @Test
+  void anEarlierSkippedExtentReleasesNoForgottenTransaction() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create("cold", 1, 1, Map.of("remote.storage.enable", "true"));
+      site.write("cold", 100, 101);
+      site.awaitBackup();
+      AtomicBoolean mayAbort = new AtomicBoolean();
+      var producer = site.host.tasks().start("producer", () -> abortWhen(site, mayAbort::get));
+      site.await(() -> site.archive("cold").end() == 22);
+      SimulatedCluster.Node node = site.leader("cold");
+      site.keysWith(StoreCluster.values(100, 101).getFirst()).forEach(site.store::remove);
+      loseFirstSegment(site, node);
+      assertThat(site.skipLost()).hasSize(1);
+
+      PartitionLog log = site.log(node, "cold");
+      assertThatThrownBy(() -> site.ask(_ -> abortedWithin(site, log, Duration.ofSeconds(5))))
+          .hasMessageEndingWith("from offset 1 on is still open");
+      mayAbort.set(true);
+      site.await(producer::isDone);
+    }
+  }
+
   /// Writes one record in a transaction, and twenty outside of it.
   private static void abortWhen(StoreCluster site, BooleanSupplier condition) {
     try (Client client = site.connect(true);
