@@ -60,6 +60,10 @@ final class LayoutTest {
         root,
         "cli/src/test/java/d/OneTest.java",
         "class OneTest {\n  static class In {\n    @Test");
+    write(
+        root,
+        "cli/src/test/java/d/DeepTest.java",
+        "class DeepTest {\n  static class In {\n    class Deep {\n      @Test");
     write(root, "cli/src/test/java/d/TwoTest.java", "class TwoTest {}\nclass OtherTest {\n  @Test");
     write(
         root,
@@ -81,6 +85,7 @@ final class LayoutTest {
             each -> assertThat(each).startsWith("CoreTest has the unknown tag weekly"),
             each -> assertThat(each).startsWith("SomeTests has a test that never runs"),
             each -> assertThat(each).startsWith("OneTest has a test that never runs"),
+            each -> assertThat(each).startsWith("DeepTest has a test that never runs"),
             each -> assertThat(each).startsWith("TwoTest has a test that never runs"),
             each -> assertThat(each).startsWith("MixTest has a test that never runs"),
             each -> assertThat(each).startsWith("Named has a test that never runs"),
@@ -179,7 +184,7 @@ final class LayoutTest {
         boolean isFound =
             indent == 0
                 ? type.group(3).equals(source.name) && source.name.matches(".*(Test|IT)")
-                : !line.contains("static ");
+                : !line.contains("static ") && runsByIndent.getOrDefault(indent - 2, true);
         boolean isInterface = type.group(2).equals("interface");
         String heir = (isInterface ? "implements " : "extends ") + type.group(3);
         runsByIndent.put(
