@@ -155,6 +155,12 @@ public record Partition(
     return !removing().isEmpty() || !adding().isEmpty();
   }
 
+  /// Whether a reassignment has copied everything, and cannot end until a replica that stays is in
+  /// sync again.
+  public boolean awaitsOldReplica() {
+    return isReassigning() && isr().containsAll(adding());
+  }
+
   /// The number of replicas. During a reassignment this is the target number, without the replicas
   /// that are being removed.
   public int replicationFactor() {

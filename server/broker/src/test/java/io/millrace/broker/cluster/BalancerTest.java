@@ -214,6 +214,26 @@ final class BalancerTest {
   }
 
   @Test
+  void aDeadReplicaThatHoldsUpAMoveIsReplacedToo() {
+    try (GrowingCluster test = with("balancer.enable", "false")) {
+      // More moves than the two new brokers may receive at once.
+      test.create("many", 100, 3, Map.of());
+      test.cluster.node(3).kill();
+      test.await(() -> test.partitions().stream().noneMatch(each -> each.isr().contains(3)));
+      // Broker 3 has missed commits, so it does not count as a complete replica.
+      test.order(operations -> operations.configure("min.insync.replicas", "3"));
+      test.start(4, 5);
+      test.order(operations -> operations.setMode(2, BrokerMode.DRAINING));
+      test.await(() -> test.partitions().stream().allMatch(each -> each.isr().size() == 3));
+      assertThat(test.replicasOn(2)).isEqualTo(110);
+
+      test.order(operations -> operations.setMode(3, BrokerMode.DRAINING));
+
+      test.await(() -> test.isEvenOn(1, 4, 5));
+    }
+  }
+
+  @Test
   void aBrokerInMaintenanceLeadsNothingAndKeepsItsReplicas() {
     try (GrowingCluster test = with("balancer.restore.after.ms", "5000")) {
       test.order(operations -> operations.setMode(3, BrokerMode.MAINTENANCE));

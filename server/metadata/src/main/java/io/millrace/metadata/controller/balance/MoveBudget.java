@@ -21,7 +21,13 @@ final class MoveBudget {
 
   MoveBudget(Survey survey) {
     survey.running.forEach(
-        (name, partition) -> charge(partition.adding(), survey.sizeOf(name, partition)));
+        (name, partition) -> {
+          // A move that waits for a dead replica copies nothing. It must not keep out the move that
+          // replaces that replica.
+          if (!partition.awaitsOldReplica()) {
+            charge(partition.adding(), survey.sizeOf(name, partition));
+          }
+        });
   }
 
   /// Returns the moves to start now, in the order of the plan.

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// improves one goal and worsens only later ones, and planning again and again comes to an end.
 ///
 /// Reassignments in progress are left alone, and so are pinned partitions, except that a replica on
-/// a lost broker is rebuilt.
+/// a lost broker is rebuilt. A move that only waits for a leaving replica replaces that one too.
 public final class Planner {
   /// How many of the emptiest brokers are compared for a replica that has to move.
   private static final int CANDIDATES = 3;
@@ -73,7 +73,9 @@ public final class Planner {
             .filter(
                 slot ->
                     slot.before.isReassigning()
-                        && (!slot.before.hasLeader() || awaitsAbsentBroker(slot)))
+                        && (!slot.before.hasLeader()
+                            || awaitsAbsentBroker(slot)
+                            || slot.before.awaitsOldReplica()))
             .toList();
     for (Node from : layout.nodes) {
       if (from.is(role)) {
@@ -91,8 +93,18 @@ public final class Planner {
   }
 
   private void evacuate(Slot slot, Node from, Goal goal) {
-    if (slot.before.isReassigning() && slot.before.hasLeader()) {
-      if (awaitsAbsentBroker(slot)) {
+    boolean blocksMove =
+        slot.before.awaitsOldReplica()
+            && slot.before.placement().isBalancing()
+            && slot.replicas.contains(from)
+            && !slot.before.isr().contains(from.id());
+    if (slot.before.isReassigning() && slot.before.hasLeader() && !blocksMove) {
+      if (slot.before.awaitsOldReplica()) {
+        noteStuck(
+            from,
+            slot,
+            "wait for a replica that is out of sync: start its broker, remove it, or choose others with 'millrace cluster move'");
+      } else if (awaitsAbsentBroker(slot)) {
         noteStuck(
             from,
             slot,

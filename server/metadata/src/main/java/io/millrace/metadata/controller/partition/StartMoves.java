@@ -52,7 +52,8 @@ public record StartMoves(List<Move> moves) implements Command<Integer> {
   private static boolean isCurrent(ClusterImage image, Move move, Partition partition) {
     return partition.replicas().equals(move.from())
         && partition.hasLeader()
-        && !partition.isReassigning()
+        && (!partition.isReassigning()
+            || (partition.awaitsOldReplica() && partition.placement().isBalancing()))
         && (!partition.placement().isPinned() || move.goal() == Move.Goal.RESTORE)
         && move.adding().stream()
             .allMatch(
