@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// The transactions that are open at the end of the store, and that the local log does not know. A
 /// damaged log has lost their beginnings. It neither lists their aborts, nor holds the last stable
 /// offset back for them.
-record ForgottenTransactions(LogView view, TieredReads reads, RemoteLog.LocalProducers producers) {
+record ForgottenTransactions(
+    LogView view, TieredReads reads, LogDamage damage, RemoteLog.LocalProducers producers) {
   private static final int READ_BYTES = 1 << 20;
 
   private record Marker(long offset, boolean isCommit) {}
@@ -110,11 +111,19 @@ record ForgottenTransactions(LogView view, TieredReads reads, RemoteLog.LocalPro
       if (first >= 0
           && first < below
           && !knownStarts.contains(first)
-          && !remote.mayHaveEndedUnmarked(first)) {
+          && !hasEndedUnmarked(remote, first)) {
         found.add(new Forgotten(each, findMarker(each.producerId(), remote.endOffset())));
       }
     }
     return found;
+  }
+
+  /// The store takes a transaction for open whose marker was in a skipped extent. An intact log
+  /// knows better.
+  private boolean hasEndedUnmarked(RemoteLog remote, long first) throws IOException {
+    return remote.hasUndone(first, first + 1)
+        || (remote.hasSkippedFrom(first)
+            && damage.lostOffsets().stream().noneMatch(lost -> lost.to() > first));
   }
 
   private static List<Long> firstOffsetsIn(ProducerStates states) {

@@ -621,7 +621,8 @@ public final class PartitionLog {
   }
 
   private ForgottenTransactions forgotten() {
-    return new ForgottenTransactions(view, reads, offset -> reshaping().replayProducersTo(offset));
+    return new ForgottenTransactions(
+        view, reads, damage, offset -> reshaping().replayProducersTo(offset));
   }
 
   /// Like [#abortedTransactions], for records that are on disk.

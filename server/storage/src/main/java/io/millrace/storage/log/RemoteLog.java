@@ -47,9 +47,11 @@ public interface RemoteLog {
   /// restore or of lost records.
   boolean hasUnmarkedAborts(long from, long bound);
 
-  /// Whether the transaction that begins at `first` may have ended in the store although no marker
-  /// there says so.
-  boolean mayHaveEndedUnmarked(long first);
+  /// Whether a restore has aborted a transaction with records in this range.
+  boolean hasUndone(long from, long bound);
+
+  /// Whether an operator has given up records at or after this offset.
+  boolean hasSkippedFrom(long offset);
 
   /// The transactions whose markers the store has lost around this offset. Each names a lost offset
   /// for its marker. [#abortedTransactions] has the last word on their outcomes.

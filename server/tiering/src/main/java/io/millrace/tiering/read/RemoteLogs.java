@@ -122,17 +122,17 @@ public record RemoteLogs(
 
     @Override
     public boolean hasUnmarkedAborts(long from, long bound) {
-      return isUndone(from, bound) || log.archive().extents().stream().anyMatch(Extent::isSkipped);
+      return hasUndone(from, bound) || hasSkippedFrom(0);
     }
 
     @Override
-    public boolean mayHaveEndedUnmarked(long first) {
-      return isUndone(first, first + 1)
-          || log.archive().extents().stream()
-              .anyMatch(each -> each.isSkipped() && each.endOffset() > first);
+    public boolean hasSkippedFrom(long offset) {
+      return log.archive().extents().stream()
+          .anyMatch(each -> each.isSkipped() && each.endOffset() > offset);
     }
 
-    private boolean isUndone(long from, long bound) {
+    @Override
+    public boolean hasUndone(long from, long bound) {
       return log.archive().restored().undone().stream()
           .anyMatch(each -> each.firstOffset() < bound && each.lastOffset() >= from);
     }

@@ -261,8 +261,9 @@ final class TieredStorageTest {
     }
   }
 
-  @Test
-  void anEarlierSkippedExtentReleasesNoForgottenTransaction() {
+  @ParameterizedTest
+  @ValueSource(ints = {100, 101})
+  void aSkippedExtentReleasesNoForgottenTransaction(int lost) {
     try (StoreCluster site = new StoreCluster(1)) {
       site.create("cold", 1, 1, Map.of("remote.storage.enable", "true"));
       site.write("cold", 100, 101);
@@ -270,8 +271,10 @@ final class TieredStorageTest {
       AtomicBoolean mayAbort = new AtomicBoolean();
       var producer = site.host.tasks().start("producer", () -> abortWhen(site, mayAbort::get));
       site.await(() -> site.archive("cold").end() == 22);
+      site.write("cold", 101, 102);
+      site.await(() -> site.archive("cold").end() == 23);
       SimulatedCluster.Node node = site.leader("cold");
-      site.keysWith(StoreCluster.values(100, 101).getFirst()).forEach(site.store::remove);
+      site.keysWith(StoreCluster.values(lost, lost + 1).getFirst()).forEach(site.store::remove);
       loseFirstSegment(site, node);
       assertThat(site.skipLost()).hasSize(1);
 
