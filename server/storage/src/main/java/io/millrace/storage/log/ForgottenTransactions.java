@@ -1,6 +1,7 @@
 package io.millrace.storage.log;
 
 import io.millrace.storage.file.BatchHeader;
+import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.producer.ProducerState;
@@ -20,8 +21,12 @@ import org.jspecify.annotations.Nullable;
 /// damaged log has lost their beginnings. It neither lists their aborts, nor holds the last stable
 /// offset back for them.
 record ForgottenTransactions(
-    LogView view, TieredReads reads, LogDamage damage, RemoteLog.LocalProducers producers) {
+    LogView view, TieredReads reads, LocalLosses losses, RemoteLog.LocalProducers producers) {
   private static final int READ_BYTES = 1 << 20;
+
+  interface LocalLosses {
+    List<OffsetRange> read() throws IOException;
+  }
 
   private record Marker(long offset, boolean isCommit) {}
 
@@ -123,7 +128,7 @@ record ForgottenTransactions(
   private boolean hasEndedUnmarked(RemoteLog remote, long first) throws IOException {
     return remote.hasUndone(first, first + 1)
         || (remote.hasSkippedFrom(first)
-            && damage.lostOffsets().stream().noneMatch(lost -> lost.to() > first));
+            && losses.read().stream().noneMatch(lost -> lost.to() > first));
   }
 
   private static List<Long> firstOffsetsIn(ProducerStates states) {

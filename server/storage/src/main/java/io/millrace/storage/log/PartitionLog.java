@@ -622,7 +622,7 @@ public final class PartitionLog {
 
   private ForgottenTransactions forgotten() {
     return new ForgottenTransactions(
-        view, reads, damage, offset -> reshaping().replayProducersTo(offset));
+        view, reads, damage::lostOffsets, offset -> reshaping().replayProducersTo(offset));
   }
 
   /// Like [#abortedTransactions], for records that are on disk.
