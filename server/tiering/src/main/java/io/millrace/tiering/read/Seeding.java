@@ -1,9 +1,12 @@
 package io.millrace.tiering.read;
 
+import io.millrace.host.Clock;
+import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.replication.Replica;
 import io.millrace.storage.file.BatchHeader;
@@ -15,16 +18,34 @@ import io.millrace.storage.repair.StoreHoles;
 import io.millrace.tiering.Catalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Prepares a replica that is about to lead, if the store is ahead of it: after a restore, an
 /// unclean election, or the loss of a disk. Each call does what is possible without waiting.
-///
-/// @param tryAgain is called when a download has ended
-public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
+public final class Seeding {
   private static final Logger LOG = LoggerFactory.getLogger(Seeding.class);
+
+  /// A replica is prepared again at each change of the metadata, which may be many times a second.
+  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+  private final Catalog catalog;
+  private final Downloads downloads;
+  private final Runnable tryAgain;
+  private final Map<TopicPartition, Deadline> nextWarnings = new ConcurrentHashMap<>();
+
+  /// Creates the seeding of a broker.
+  ///
+  /// @param tryAgain is called when a download has ended
+  public Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
+    this.catalog = catalog;
+    this.downloads = downloads;
+    this.tryAgain = tryAgain;
+  }
 
   /// Returns whether the replica may lead now. It must have no role.
   public boolean tryPrepare(Replica replica, Partition placement) throws IOException {
@@ -144,11 +165,21 @@ public record Seeding(Catalog catalog, Downloads downloads, Runnable tryAgain) {
       }
       return Optional.of(read.orThrow());
     } catch (IOException e) {
+      warn(log, e);
+      return Optional.empty();
+    }
+  }
+
+  private void warn(PartitionLog log, IOException failure) {
+    Clock clock = log.home().host().clock();
+    Deadline next = nextWarnings.get(log.partition());
+    if (next == null || clock.isPast(next)) {
+      nextWarnings.values().removeIf(clock::isPast);
+      nextWarnings.put(log.partition(), clock.deadlineIn(WARNING_INTERVAL));
       LOG.warn(
           "{} is offline until the store delivers its records: {}",
           log.partition(),
-          e.getMessage());
-      return Optional.empty();
+          failure.getMessage());
     }
   }
 }
