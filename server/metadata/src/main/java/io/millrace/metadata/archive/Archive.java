@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.pcollections.PSortedMap;
@@ -90,14 +91,20 @@ public record Archive(
   }
 
   /// The time up to which this catalog restores everything; -1 if there is none yet. Transactions
-  /// take longer to become restorable than other records.
+  /// take longer to become restorable than other records. One that begins after a pause does not
+  /// take back the time that was saved during the pause.
   public long restorableMs() {
-    boolean hasLaterTransactions =
-        allExtents().anyMatch(each -> each.maxCommitMs() > state.transactionsMs())
-            || partitions().anyMatch(each -> each.openFrom() >= 0);
-    return hasLaterTransactions
-        ? Math.min(state.transactionsMs(), state.completeMs())
-        : state.completeMs();
+    OptionalLong firstLaterCommitMs =
+        allExtents()
+            .filter(each -> each.maxCommitMs() > state.transactionsMs())
+            .mapToLong(Extent::minCommitMs)
+            .min();
+    if (firstLaterCommitMs.isEmpty() && partitions().allMatch(each -> each.openFrom() < 0)) {
+      return state.completeMs();
+    }
+    // A topic that joins the backup may bring commits from before the saved time.
+    long savedMs = Math.min(state.savedMs(), firstLaterCommitMs.orElse(Long.MAX_VALUE) - 1);
+    return Math.min(state.completeMs(), Math.max(state.transactionsMs(), savedMs));
   }
 
   /// The time up to which a partition stays complete if its uploads end now.

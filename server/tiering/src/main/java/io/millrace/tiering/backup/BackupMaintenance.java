@@ -159,7 +159,10 @@ public final class BackupMaintenance {
       if (!confirmListed(ManifestListing.of(buckets.own(), state.id(), lastNames))) {
         return;
       }
-      catalog.commit(clock, List.of(StateChange.saved(state.id(), name.restorableMs())), false);
+      catalog.commit(
+          clock,
+          List.of(StateChange.saved(state.id(), ticket.sequence(), name.restorableMs())),
+          false);
     } else {
       buckets.own().put(ManifestListing.ticketKey(state.id(), ticket), ByteBuffer.allocate(1));
     }

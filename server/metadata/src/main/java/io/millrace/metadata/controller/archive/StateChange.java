@@ -19,9 +19,12 @@ public final class StateChange {
     return ArchiveRecord.builder().id(id).build();
   }
 
-  /// Notes the time up to which a stored manifest restores everything.
-  public static ArchiveRecord saved(Uuid id, long savedMs) {
-    return ArchiveRecord.builder().id(id).savedMs(savedMs).build();
+  /// Notes the time up to which a stored manifest restores everything. It is refused after a later
+  /// ticket, whose manifest would not know that time.
+  ///
+  /// @param sequence that of the manifest's ticket; 0 if it has none
+  public static ArchiveRecord saved(Uuid id, long sequence, long savedMs) {
+    return ArchiveRecord.builder().id(id).sequence(sequence).savedMs(savedMs).build();
   }
 
   /// Takes the ticket after those of `state`.
@@ -69,7 +72,8 @@ public final class StateChange {
     } else if (!change.losses().isEmpty()) {
       return Optional.of(state.toBuilder().losses(merged(state.losses(), change.losses())).build());
     } else if (change.tickets().isEmpty()) {
-      return Optional.of(state.toBuilder().id(change.id()).savedMs(change.savedMs()).build());
+      return Optional.of(state.toBuilder().id(change.id()).savedMs(change.savedMs()).build())
+          .filter(_ -> change.sequence() == 0 || change.sequence() == state.sequence());
     } else if (change.sequence() != state.sequence() + 1) {
       return Optional.empty();
     }

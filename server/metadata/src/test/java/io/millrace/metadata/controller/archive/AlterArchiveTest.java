@@ -8,6 +8,7 @@ import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -131,10 +132,24 @@ final class AlterArchiveTest {
   @Test
   void theFirstIdOfTheArchiveStays() {
     cluster.refuse(
-        ErrorCode.INVALID_UPDATE_VERSION, cluster.request(2, StateChange.saved(new Uuid(6, 6), 7)));
+        ErrorCode.INVALID_UPDATE_VERSION,
+        cluster.request(2, StateChange.saved(new Uuid(6, 6), 0, 7)));
 
     assertThat(cluster.image().archive().state())
         .isEqualTo(ArchiveRecord.builder().id(ArchivingCluster.ARCHIVE).build());
+  }
+
+  @Test
+  void aSavedTimeIsRefusedAfterALaterTicket() {
+    cluster.commit(1, StateChange.ticket(cluster.image().archive().state(), 11, List.of()));
+    cluster.commit(2, StateChange.ticket(cluster.image().archive().state(), 22, List.of()));
+
+    cluster.refuse(
+        ErrorCode.INVALID_UPDATE_VERSION,
+        cluster.request(1, StateChange.saved(ArchivingCluster.ARCHIVE, 1, 700)));
+    cluster.commit(2, StateChange.saved(ArchivingCluster.ARCHIVE, 2, 600));
+
+    assertThat(cluster.image().archive().state().savedMs()).isEqualTo(600);
   }
 
   @Test
