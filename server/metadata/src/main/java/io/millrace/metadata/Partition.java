@@ -161,6 +161,12 @@ public record Partition(
     return isReassigning() && isr().containsAll(adding());
   }
 
+  /// Whether the balancer may replace the replica that a reassignment waits for. It may only in its
+  /// own moves, because an operator has chosen the replicas of the others.
+  public boolean isStalledBalancing() {
+    return awaitsOldReplica() && placement().isBalancing();
+  }
+
   /// The number of replicas. During a reassignment this is the target number, without the replicas
   /// that are being removed.
   public int replicationFactor() {

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// improves one goal and worsens only later ones, and planning again and again comes to an end.
 ///
 /// Reassignments in progress are left alone, and so are pinned partitions, except that a replica on
-/// a lost broker is rebuilt. A move that only waits for a leaving replica replaces that one too.
+/// a lost broker is rebuilt. A move of the balancer that only waits for an out-of-sync replica on a
+/// drained or lost broker replaces that replica too.
 public final class Planner {
   /// How many of the emptiest brokers are compared for a replica that has to move.
   private static final int CANDIDATES = 3;
@@ -94,8 +95,7 @@ public final class Planner {
 
   private void evacuate(Slot slot, Node from, Goal goal) {
     boolean blocksMove =
-        slot.before.awaitsOldReplica()
-            && slot.before.placement().isBalancing()
+        slot.before.isStalledBalancing()
             && slot.replicas.contains(from)
             && !slot.before.isr().contains(from.id());
     if (slot.before.isReassigning() && slot.before.hasLeader() && !blocksMove) {

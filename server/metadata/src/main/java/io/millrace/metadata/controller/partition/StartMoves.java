@@ -52,8 +52,7 @@ public record StartMoves(List<Move> moves) implements Command<Integer> {
   private static boolean isCurrent(ClusterImage image, Move move, Partition partition) {
     return partition.replicas().equals(move.from())
         && partition.hasLeader()
-        && (!partition.isReassigning()
-            || (partition.awaitsOldReplica() && partition.placement().isBalancing()))
+        && (!partition.isReassigning() || partition.isStalledBalancing())
         && (!partition.placement().isPinned() || move.goal() == Move.Goal.RESTORE)
         && move.adding().stream()
             .allMatch(
