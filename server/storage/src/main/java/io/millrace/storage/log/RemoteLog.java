@@ -45,7 +45,9 @@ public interface RemoteLog {
 
   /// Whether transactions in this range may count as aborted without an abort marker, because of a
   /// restore or of lost records.
-  boolean hasUnmarkedAborts(long from, long bound);
+  default boolean hasUnmarkedAborts(long from, long bound) {
+    return hasUndone(from, bound) || hasSkippedFrom(0);
+  }
 
   /// Whether a restore has aborted a transaction with records in this range.
   boolean hasUndone(long from, long bound);

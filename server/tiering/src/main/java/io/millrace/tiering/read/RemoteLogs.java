@@ -121,11 +121,6 @@ public record RemoteLogs(
     }
 
     @Override
-    public boolean hasUnmarkedAborts(long from, long bound) {
-      return hasUndone(from, bound) || hasSkippedFrom(0);
-    }
-
-    @Override
     public boolean hasSkippedFrom(long offset) {
       return log.archive().extents().stream()
           .anyMatch(each -> each.isSkipped() && each.endOffset() > offset);
