@@ -144,10 +144,29 @@ final class UploadBatch implements AutoCloseable {
         || (job.source() == Job.Source.APPEND && job.from() < log.reshaping().compactedTo())) {
       change.compactedMs(context.clock().wallMs());
     }
+    if (job.source() == Job.Source.APPEND && !archive.isTiered()) {
+      followStart(led, job, archive, change);
+    }
     done.add(new Done(change, written.extent(), written.index(), object));
     bytes += writer.bytes();
     if (isAlone) {
       finished.put(object, object.finish());
+    }
+  }
+
+  /// If retention or a trim has overtaken the upload, the extent lacks its first records. The
+  /// earlier extents go in the same change, or a restore would have a hole behind them.
+  private void followStart(
+      LedPartition led, Job job, PartitionArchive archive, PartitionArchiveRecord.Builder change)
+      throws IOException, InterruptedException {
+    long start = led.log().logStartOffset();
+    if (start > job.from()) {
+      new LogLosses(context)
+          .beforeChange(
+              led,
+              TopicPolicy.of(context, led.name().topic()),
+              archive,
+              change.startOffset(start).build());
     }
   }
 

@@ -125,6 +125,29 @@ final class BackupTest {
     }
   }
 
+  /// Otherwise a restore would bring back values without the records that have replaced them.
+  @Test
+  void aTrimThatOvertakesAnUploadLeavesNoHole() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create("plain", 1, 1, Map.of());
+      site.write("plain", 0, 10);
+      site.awaitBackup();
+      site.store.faults().set(Fault.DOWN);
+      site.write("plain", 10, 20);
+      site.pass(Duration.ofSeconds(5));
+      // The next round checks the store between its look at the log's start and its upload.
+      site.store.setLatency(Duration.ofSeconds(10));
+      site.store.faults().heal();
+      site.pass(Duration.ofSeconds(3));
+
+      site.run(client -> client.admin().topics().trim(Map.of(PLAIN, 15L)));
+      assertThat(site.archive("plain").start()).isZero();
+      site.simulation.runUntil(() -> site.archive("plain").end() == 20, Duration.ofMinutes(5));
+
+      assertThat(site.archive("plain").start()).isEqualTo(15);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void transactionsAreWholeOrAbsent(boolean hasTime) {
