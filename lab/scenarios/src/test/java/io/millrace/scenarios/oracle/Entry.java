@@ -43,6 +43,9 @@ public final class Entry {
   /// Its share of its batch and of a marker.
   int bytes = MAX_BYTES;
 
+  /// How many restores have followed it. Each appends an empty batch to skip offsets.
+  int laterRestores;
+
   /// When the cluster acknowledged or showed it. From then on it has to be readable.
   long dueNanos = NEVER;
 

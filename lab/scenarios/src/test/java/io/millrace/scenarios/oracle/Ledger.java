@@ -296,6 +296,7 @@ public final class Ledger {
     }
     for (Entry entry : entries) {
       boolean isKept = entry.dueNanos < rewind.nanos();
+      entry.laterRestores += rewind.isRestore() ? 1 : 0;
       entry.isAbandoned |= !isKept && !rewind.isRestore();
       entry.isUndone |=
           !rewind.isRestore() && entry.offset >= 0 && entry.sentNanos >= rewind.latestNanos();

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 public final class TopicLedger {
   static final int MARKER_BYTES = 78;
 
+  private static final int EMPTY_BATCH_BYTES = 61;
+
   /// Markers of transactions that have sent no record, and those that a new coordinator repeats.
   private static final int EXTRA_MARKERS = 20;
 
@@ -243,7 +245,9 @@ public final class TopicLedger {
     if (latestMs - entry.timestampMs > retentionMs) {
       return Optional.of(Excuse.RETENTION_TIME);
     } else if (retentionBytes < Long.MAX_VALUE
-        && later(entry).mapToLong(each -> each.bytes).sum() + extraMarkerBytes()
+        && later(entry).mapToLong(each -> each.bytes).sum()
+                + extraMarkerBytes()
+                + (long) entry.laterRestores * EMPTY_BATCH_BYTES
             >= retentionBytes) {
       return Optional.of(Excuse.RETENTION_SIZE);
     }
