@@ -2,11 +2,14 @@ package io.millrace.metadata;
 
 import io.millrace.metadata.record.NoOpRecord;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.DecisionTime;
 import io.millrace.protocol.message.TopicDeletion;
 import io.millrace.protocol.message.TransactionEnd;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
@@ -35,7 +38,18 @@ public record Deletion(Key key, long deletedMs, PSortedMap<Long, End> ends) {
   }
 
   /// The marker of a transaction.
-  public record End(short producerEpoch, boolean isCommit, short transactionVersion) {}
+  ///
+  /// @param decidedMs the timestamp of its markers in other topics, by which a restore keeps or
+  ///   drops them together; -1 if an earlier version has recorded the outcome
+  public record End(
+      short producerEpoch, boolean isCommit, short transactionVersion, long decidedMs) {
+    /// Whether the markers are the same except for their timestamps.
+    public boolean hasOutcomeOf(End other) {
+      return producerEpoch == other.producerEpoch
+          && isCommit == other.isCommit
+          && transactionVersion == other.transactionVersion;
+    }
+  }
 
   static Deletion of(DeletedTopic topic) {
     return new Deletion(
@@ -56,23 +70,35 @@ public record Deletion(Key key, long deletedMs, PSortedMap<Long, End> ends) {
 
   NoOpRecord toRecord() {
     List<TransactionEnd> all = new ArrayList<>();
+    List<DecisionTime> times = new ArrayList<>();
     ends.forEach(
-        (producerId, end) ->
-            all.add(
-                new TransactionEnd(
-                    producerId, end.producerEpoch(), end.isCommit(), end.transactionVersion())));
+        (producerId, end) -> {
+          all.add(
+              new TransactionEnd(
+                  producerId, end.producerEpoch(), end.isCommit(), end.transactionVersion()));
+          if (end.decidedMs() >= 0) {
+            times.add(new DecisionTime(producerId, end.decidedMs()));
+          }
+        });
     return NoOpRecord.builder()
         .deletion(new TopicDeletion(key.name(), key.topicId(), key.returnEpoch(), deletedMs, all))
+        .decisionTimes(times)
         .build();
   }
 
-  static Deletion of(TopicDeletion stored) {
+  static Deletion of(TopicDeletion stored, List<DecisionTime> times) {
+    Map<Long, Long> decidedMs = new HashMap<>();
+    times.forEach(each -> decidedMs.put(each.producerId(), each.decidedMs()));
     PSortedMap<Long, End> ends = TreePMap.empty();
     for (TransactionEnd end : stored.ends()) {
       ends =
           ends.plus(
               end.producerId(),
-              new End(end.producerEpoch(), end.isCommit(), end.transactionVersion()));
+              new End(
+                  end.producerEpoch(),
+                  end.isCommit(),
+                  end.transactionVersion(),
+                  decidedMs.getOrDefault(end.producerId(), -1L)));
     }
     return new Deletion(
         new Key(stored.name(), stored.topicId(), stored.returnEpoch()), stored.deletedMs(), ends);

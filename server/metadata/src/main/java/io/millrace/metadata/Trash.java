@@ -171,7 +171,7 @@ public record Trash(
     if (stored == null) {
       return this;
     }
-    Deletion added = Deletion.of(stored);
+    Deletion added = Deletion.of(stored, record.decisionTimes());
     Deletion known = deletions.getOrDefault(added.key(), added);
     Deletion both =
         new Deletion(added.key(), added.deletedMs(), known.ends().plusAll(added.ends()));

@@ -46,7 +46,10 @@ record AlterTrashHandler(ControllerReply replies) implements ApiHandler<AlterTra
                   request.returnEpoch(),
                   request.producerId(),
                   new Deletion.End(
-                      request.producerEpoch(), request.isCommit(), request.transactionVersion())));
+                      request.producerEpoch(),
+                      request.isCommit(),
+                      request.transactionVersion(),
+                      request.decidedMs())));
       default ->
           new Reply.Now(
               response(

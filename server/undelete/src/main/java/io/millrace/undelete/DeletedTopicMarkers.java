@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /// Has the controller record the outcome of a transaction for deleted topics, which no marker
 /// reaches ([Deletion]).
@@ -131,6 +132,7 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
                   .producerId(marker.producerId())
                   .producerEpoch(marker.producerEpoch())
                   .isCommit(marker.isCommit())
+                  .decidedMs(marker.decidedMs())
                   .transactionVersion(ending.transactionVersion()));
       if (!outcome.isDone()) {
         return outcome.error();
@@ -158,12 +160,17 @@ public final class DeletedTopicMarkers implements TransactionEndHook {
     ClusterImage image = metadata.committed();
     Machine.EndMarker marker = ending.marker();
     var end =
-        new Deletion.End(marker.producerEpoch(), marker.isCommit(), ending.transactionVersion());
+        new Deletion.End(
+            marker.producerEpoch(),
+            marker.isCommit(),
+            ending.transactionVersion(),
+            marker.decidedMs());
     List<TopicPartition> renamed =
         image.topics().trash().deletionsOf(partition.topic()).stream()
             .filter(
                 each ->
-                    end.equals(each.ends().get(marker.producerId()))
+                    Stream.ofNullable(each.ends().get(marker.producerId()))
+                            .anyMatch(end::hasOutcomeOf)
                         && !each.isUndoneIn(image)
                         && !beganAfter(ending, each))
             .flatMap(each -> image.topic(each.key().topicId()).stream())

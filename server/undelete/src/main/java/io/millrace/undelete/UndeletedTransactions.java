@@ -8,6 +8,7 @@ import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.replication.LedPartition;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.segment.EndMarker;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -69,13 +70,13 @@ public final class UndeletedTransactions implements PartitionListener {
 
   private static void write(LedPartition partition, ActiveProducer producer, Deletion.End end) {
     try {
-      var _ =
-          partition.appendMarker(
+      EndMarker marker =
+          new EndMarker(
               producer.producerId(),
               end.producerEpoch(),
               Math.max(0, producer.coordinatorEpoch()),
-              end.isCommit(),
-              end.transactionVersion());
+              end.isCommit());
+      var _ = partition.appendMarker(marker, end.decidedMs(), end.transactionVersion());
       LOG.info(
           "The transaction of producer {} in {} was {} while the topic was deleted",
           producer.producerId(),

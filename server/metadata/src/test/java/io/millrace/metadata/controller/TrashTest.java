@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The controller's decisions about deleted topics.
 final class TrashTest {
-  private static final Deletion.End COMMIT = new Deletion.End((short) 1, true, (short) 2);
+  private static final Deletion.End COMMIT = new Deletion.End((short) 1, true, (short) 2, 900);
   private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
   private final SeededEntropy entropy = new SeededEntropy(1);
@@ -204,7 +204,7 @@ final class TrashTest {
   void theFirstOutcomeOfAProducerIsKeptUntilLongAfterTheUndelete() {
     Uuid id = createAndDelete("a", 1);
     run(new NoteTransactionEnd(id, 1, 7, COMMIT));
-    run(new NoteTransactionEnd(id, 1, 7, new Deletion.End((short) 2, false, (short) 2)));
+    run(new NoteTransactionEnd(id, 1, 7, new Deletion.End((short) 2, false, (short) 2, -1)));
     assertThat(undelete(id, "a", "1:1", "2:1", "3:1")).isEqualTo(Outcome.DONE);
     assertThat(run(new NoteTransactionEnd(id, 1, 8, COMMIT)).isDone())
         .as("a marker can be written")

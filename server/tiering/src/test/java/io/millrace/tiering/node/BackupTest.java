@@ -184,6 +184,39 @@ final class BackupTest {
     }
   }
 
+  @Test
+  void aCommitThatADeletedTopicHasMissedIsRestoredWhole() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create("a", 1, 1, Map.of());
+      site.create("b", 1, 1, Map.of());
+      site.awaitBackup();
+      site.store.faults().set(Fault.DOWN);
+      site.run(
+          client -> {
+            try (Transactions transactions = client.transactions("writer")) {
+              transactions.run(
+                  each -> {
+                    each.send(client.topic("a"), "key", "v").join();
+                    each.send(client.topic("b"), "key", "v").join();
+                    client.admin().topics().delete("a");
+                  });
+            }
+          });
+      site.pass(Duration.ofSeconds(2));
+      long untilMs = site.host.clock().wallMs();
+      site.pass(Duration.ofSeconds(1));
+      site.run(client -> client.admin().topics().undelete("a"));
+      site.store.faults().heal();
+      site.awaitBackup();
+
+      site.replace(1);
+      site.restore(untilMs);
+
+      assertThat(site.read("a")).containsExactly("v");
+      assertThat(site.read("b")).containsExactly("v");
+    }
+  }
+
   private static void transact(StoreCluster site, String id, AtomicBoolean isOver) {
     try (Client client = site.connect(true);
         Transactions transactions = client.transactions(id)) {
