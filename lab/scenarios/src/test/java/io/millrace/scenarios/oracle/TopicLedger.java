@@ -41,6 +41,9 @@ public final class TopicLedger {
   /// Whether an operator has tried to delete it.
   public boolean mayBeDeleted;
 
+  /// When an operator first tried to delete it, since it last appeared.
+  private long deletionAskedNanos = -1;
+
   /// Whether a purge was tried, or it has left the trash.
   public boolean mayBePurged;
 
@@ -136,6 +139,20 @@ public final class TopicLedger {
 
   public PartitionLedger partition(int index) {
     return partitions.computeIfAbsent(index, _ -> new PartitionLedger());
+  }
+
+  /// Notes that an operator asks to delete the topic.
+  public void beginDeletion(long nanos) {
+    mayBeDeleted = true;
+    if (deletionAskedNanos < bornNanos) {
+      deletionAskedNanos = nanos;
+    }
+  }
+
+  /// The earliest time that its deletion may carry. The controller takes the time at its decision,
+  /// and a disk that hangs delays the commit.
+  public long earliestDeletionNanos() {
+    return deletedNanos == Entry.NEVER ? Entry.NEVER : Math.max(bornNanos, deletionAskedNanos);
   }
 
   /// Notes that an operator asks to delete the records before an offset.

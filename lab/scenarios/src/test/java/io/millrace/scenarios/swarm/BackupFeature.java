@@ -27,9 +27,6 @@ final class BackupFeature implements Feature {
   /// Times are in whole milliseconds, and a decision may be stamped with the next one.
   private static final long ROUNDING_MS = 2;
 
-  /// The time from the decision to delete a topic to its commit.
-  private static final long DELETION_NANOS = 1_000_000_000;
-
   private final World world;
   private final Dice dice;
 
@@ -185,7 +182,7 @@ final class BackupFeature implements Feature {
     for (TopicLedger topic : liveAt(horizonNanos)) {
       boolean isDue =
           !topic.mayBeDeleted
-              || (topic.deletedNanos - DELETION_NANOS > untilNanos
+              || (topic.earliestDeletionNanos() > untilNanos
                   && !topic.mayBePurged
                   && world.site().behindMs() + world.site().aheadMs() == 0);
       Checks.require(

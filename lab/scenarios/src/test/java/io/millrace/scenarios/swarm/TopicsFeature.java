@@ -149,7 +149,7 @@ final class TopicsFeature implements Feature {
   private void delete(Client client, String name) {
     boolean purges = dice.percent(20);
     for (TopicLedger topic : world.ledger().named(name)) {
-      topic.mayBeDeleted = true;
+      topic.beginDeletion(world.nanos());
       topic.mayBePurged |= purges;
     }
     world.note((purges ? "purge " : "delete ") + name);
