@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
 final class TopicsFeature implements Feature {
   /// What may cost a partition of a deleted topic its last complete copy, as noted in the diary.
   private static final Pattern COSTS_COPIES =
-      Pattern.compile(" byte \\d+ of /|DISK_GOES_BACK| move | drain |restored|put back");
+      Pattern.compile(
+          " byte \\d+ of /|DISK_GOES_BACK|DISK_FULL|fill all disks| move | drain |restored|put back");
 
   private static final Pattern FILLS_DISKS = Pattern.compile("DISK_FULL|fill all disks");
 
