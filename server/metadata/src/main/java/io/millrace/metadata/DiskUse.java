@@ -1,6 +1,7 @@
 package io.millrace.metadata;
 
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.DirectorySpace;
 import io.millrace.protocol.message.ReplicaSize;
 import io.millrace.protocol.message.ReportedDiskUse;
 import java.util.ArrayList;
@@ -11,8 +12,10 @@ import java.util.Map;
 /// What a broker reports of its disks for balancing. It is not stored.
 ///
 /// @param largest the sizes in bytes of its largest replicas; the others count as empty
-public record DiskUse(long totalBytes, long usedBytes, Map<Replica, Long> largest) {
-  public static final DiskUse UNKNOWN = new DiskUse(0, 0, Map.of());
+/// @param spaces that of each online directory; empty if its version reports only the sums
+public record DiskUse(
+    long totalBytes, long usedBytes, Map<Replica, Long> largest, List<DirectorySpace> spaces) {
+  public static final DiskUse UNKNOWN = new DiskUse(0, 0, Map.of(), List.of());
   public static final int MAX_REPLICAS = 1_000;
 
   public record Replica(Uuid topicId, int partition) {}
@@ -22,6 +25,11 @@ public record DiskUse(long totalBytes, long usedBytes, Map<Replica, Long> larges
     return totalBytes <= 0 ? -1 : (int) (100.0 * usedBytes / totalBytes);
   }
 
+  /// Whether replicas that are not among the largest may be large too.
+  public boolean isTruncated() {
+    return largest.size() >= MAX_REPLICAS;
+  }
+
   public ReportedDiskUse toMessage() {
     List<ReplicaSize> sizes = new ArrayList<>();
     largest.forEach(
@@ -29,11 +37,11 @@ public record DiskUse(long totalBytes, long usedBytes, Map<Replica, Long> larges
     return new ReportedDiskUse(totalBytes, usedBytes, sizes);
   }
 
-  public static DiskUse of(ReportedDiskUse reported) {
+  public static DiskUse of(ReportedDiskUse reported, List<DirectorySpace> spaces) {
     Map<Replica, Long> largest = new LinkedHashMap<>();
     reported.largest().stream()
         .limit(MAX_REPLICAS)
         .forEach(each -> largest.put(new Replica(each.topicId(), each.partition()), each.bytes()));
-    return new DiskUse(reported.totalBytes(), reported.usedBytes(), largest);
+    return new DiskUse(reported.totalBytes(), reported.usedBytes(), largest, spaces);
   }
 }

@@ -7,9 +7,12 @@ import io.millrace.broker.fixture.GrowingCluster;
 import io.millrace.broker.fixture.InProcessBroker;
 import io.millrace.broker.fixture.Series;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
+import io.millrace.client.record.NewRecord;
 import io.millrace.cluster.membership.InSyncCheck;
 import io.millrace.host.Net;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.Impairment;
 import io.millrace.metadata.Partition;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.BrokerMode;
@@ -119,6 +122,41 @@ final class BalancerTest {
 
       test.await(() -> test.replicasOn(3) == 0);
       assertThat(test.replicasOn(5)).isPositive();
+    }
+  }
+
+  @Test
+  void aNewControllerDrainsNoMoreThanFits() {
+    // The smallest journal is larger than this disk.
+    try (GrowingCluster test = with("balancer.enable", "false", "log.journal.bytes", "0")) {
+      test.create("large", 8, 3, Map.of());
+      test.run(
+          client -> {
+            for (int i = 0; i < 16; i++) {
+              client
+                  .topic("large")
+                  .send(
+                      NewRecord.<String, String>of("key", "v".repeat(600_000))
+                          .withPartition(i % 8));
+            }
+          });
+      test.start(4);
+      var disk = test.cluster.node(4).host().disk();
+      disk.setCapacity(disk.usedBytes() + 6_000_000);
+      test.simulation.runFor(A_WHILE);
+      test.cluster.quorum().deposeLeader();
+
+      test.order(operations -> operations.setMode(3, BrokerMode.DRAINING));
+      test.simulation.runFor(A_WHILE);
+
+      var balance = (DescribeBalanceResponse) test.askOnce(operations -> operations.balance(0));
+      assertThat(balance.runningMoves()).isZero();
+      assertThat(balance.toString()).contains("free disk space");
+      assertThat(test.cluster.image().topic("large").orElseThrow().partitions().values())
+          .anyMatch(each -> each.isOn(4));
+      assertThat(test.cluster.image().nodes().storageOf(4).directories())
+          .extracting(DirectoryStatus::impairment)
+          .containsOnly(Impairment.NONE);
     }
   }
 

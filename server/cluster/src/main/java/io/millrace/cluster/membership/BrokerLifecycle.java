@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -347,6 +348,7 @@ public final class BrokerLifecycle implements ImageListener {
       pause(timing.pace()); // The session runs out, here and at the controller.
       return;
     }
+    Optional<DiskUse> diskUse = registration.disks().nextUse();
     BrokerHeartbeatRequest request =
         BrokerHeartbeatRequest.builder()
             .brokerId(brokerId)
@@ -359,7 +361,8 @@ public final class BrokerLifecycle implements ImageListener {
             .wantShutDown(isLeaving)
             .offlineLogDirs(failedDirectories.get())
             .directoryStates(DirectoryStatus.toMessages(registration.disks().report()))
-            .diskUse(registration.disks().nextUse().map(DiskUse::toMessage).orElse(null))
+            .diskUse(diskUse.map(DiskUse::toMessage).orElse(null))
+            .directorySpaces(diskUse.map(DiskUse::spaces).orElse(List.of()))
             .build();
     try {
       long sentAtNanos = clock.nanos();

@@ -4,8 +4,10 @@ import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Disk;
 import io.millrace.metadata.DiskUse;
+import io.millrace.protocol.message.DirectorySpace;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.log.PartitionLog;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,8 +43,16 @@ final class DiskUseReports {
     long total = 0;
     long used = 0;
     List<Map.Entry<DiskUse.Replica, Long>> sizes = new ArrayList<>();
+    List<DirectorySpace> spaces = new ArrayList<>();
     for (LogDirectory directory : directories.online()) {
-      Disk.Space space = directory.home().reserve().space();
+      DiskReserve reserve = directory.home().reserve();
+      Disk.Space space = reserve.space();
+      spaces.add(
+          new DirectorySpace(
+              directory.directoryId(),
+              space.totalBytes(),
+              space.usableBytes(),
+              reserve.sizeInBytes()));
       total += space.totalBytes();
       used += space.totalBytes() - space.usableBytes();
       for (PartitionLog log : directory.logs()) {
@@ -62,6 +72,6 @@ final class DiskUseReports {
     sizes.stream()
         .limit(DiskUse.MAX_REPLICAS)
         .forEach(each -> largest.put(each.getKey(), each.getValue()));
-    return Optional.of(new DiskUse(total, used, largest));
+    return Optional.of(new DiskUse(total, used, largest, spaces));
   }
 }

@@ -90,7 +90,7 @@ public final class BrokerHeartbeatHandler implements ApiHandler<BrokerHeartbeatR
             request.wantShutDown());
     if (answer.error() == ErrorCode.NONE) {
       Optional.ofNullable(request.diskUse())
-          .map(DiskUse::of)
+          .map(use -> DiskUse.of(use, request.directorySpaces()))
           .ifPresent(use -> balancer.report(request.brokerId(), use));
     }
     return BrokerHeartbeatResponse.builder()

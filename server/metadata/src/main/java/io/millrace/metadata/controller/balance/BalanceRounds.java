@@ -5,6 +5,7 @@ import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.DiskUse;
+import io.millrace.metadata.Partition;
 import io.millrace.metadata.SharedSettings;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
@@ -16,6 +17,7 @@ import io.millrace.metadata.controller.partition.StartMoves;
 import io.millrace.protocol.message.DescribeBalanceResponse;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -109,7 +111,9 @@ final class BalanceRounds {
 
   private int start(Survey survey, Plan plan) throws CommandFailedException, InterruptedException {
     List<Move> moves = new MoveBudget(survey).admit(plan.moves());
-    if (moves.isEmpty() || survey.settings.get(BrokerKeys.BALANCER_PAUSED)) {
+    if (moves.isEmpty()
+        || survey.awaitsReports
+        || survey.settings.get(BrokerKeys.BALANCER_PAUSED)) {
       return 0;
     }
     if (moves.stream().anyMatch(move -> move.bytes() > 0 && move.goal() != Goal.LEADERS)) {
@@ -133,16 +137,25 @@ final class BalanceRounds {
   private int cancelStalledMoves(Survey survey)
       throws CommandFailedException, InterruptedException {
     Duration patience = survey.settings.get(BrokerKeys.BALANCER_QUIET_MS);
-    Set<Integer> unable = new TreeSet<>();
-    survey.running.values().forEach(partition -> unable.addAll(partition.adding()));
-    unable.removeIf(id -> !watch.isUnableToCopyFor(id, patience, clock.nanos()));
+    Set<Integer> brokers = new TreeSet<>();
+    Set<CancelMoves.Target> unable = new HashSet<>();
+    for (Partition partition : survey.running.values()) {
+      for (int id : partition.adding()) {
+        if (watch.isUnableToCopyFor(id, partition.directory(id), patience, clock.nanos())) {
+          brokers.add(id);
+          unable.add(new CancelMoves.Target(id, partition.directory(id)));
+        }
+      }
+    }
     int count =
         unable.isEmpty()
             ? 0
             : controller.submit(new CancelMoves(unable::contains), clock.deadlineIn(COMMIT_LIMIT));
     if (count > 0) {
       LOG.warn(
-          "Cancelled {} moves to brokers {}, which are down or have no usable disk", count, unable);
+          "Cancelled {} moves to brokers {}, which are down or have a disk that is full or hangs",
+          count,
+          brokers);
     }
     return count;
   }

@@ -3,12 +3,18 @@ package io.millrace.metadata.controller.balance;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.Impairment;
+import io.millrace.protocol.Uuid;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Remembers when brokers last started or stopped, as far as this controller has seen. A new
 /// controller begins again, so it waits too long rather than too little.
@@ -18,6 +24,9 @@ final class BrokerWatch {
   /// Since when each broker has been down or without a usable disk.
   private final Map<Integer, Long> unableSinceNanos = new HashMap<>();
 
+  /// Since when each directory has been on a disk that is full or hangs.
+  private final Map<Uuid, Long> impairedSinceNanos = new HashMap<>();
+
   private long lastChangeNanos;
 
   private record Seen(long epoch, boolean isActive, long sinceNanos) {}
@@ -26,7 +35,9 @@ final class BrokerWatch {
     SortedSet<Integer> ids = ids(image);
     seen.keySet().retainAll(ids);
     unableSinceNanos.keySet().retainAll(ids);
+    Set<Uuid> impaired = new HashSet<>();
     for (int id : ids) {
+      impaired.addAll(impairedDirectories(image.nodes().storageOf(id)));
       long epoch = image.broker(id).map(Broker::epoch).orElse(-1L);
       boolean isActive = image.broker(id).filter(Broker::isActive).isPresent();
       Seen before = seen.get(id);
@@ -41,6 +52,15 @@ final class BrokerWatch {
         unableSinceNanos.putIfAbsent(id, nowNanos);
       }
     }
+    impairedSinceNanos.keySet().retainAll(impaired);
+    impaired.forEach(directory -> impairedSinceNanos.putIfAbsent(directory, nowNanos));
+  }
+
+  static Set<Uuid> impairedDirectories(BrokerStorage storage) {
+    return storage.directories().stream()
+        .filter(each -> each.impairment() != Impairment.NONE)
+        .map(DirectoryStatus::id)
+        .collect(Collectors.toSet());
   }
 
   static boolean hasUsableDisk(BrokerStorage storage) {
@@ -60,9 +80,14 @@ final class BrokerWatch {
     return last != null && !last.isActive && nowNanos - last.sinceNanos >= time.toNanos();
   }
 
-  boolean isUnableToCopyFor(int broker, Duration time, long nowNanos) {
-    Long sinceNanos = unableSinceNanos.get(broker);
-    return sinceNanos != null && nowNanos - sinceNanos >= time.toNanos();
+  boolean hasStartedWithin(int broker, Duration time, long nowNanos) {
+    Seen last = seen.get(broker);
+    return last != null && last.isActive && nowNanos - last.sinceNanos < time.toNanos();
+  }
+
+  boolean isUnableToCopyFor(int broker, Uuid directory, Duration time, long nowNanos) {
+    return Stream.of(unableSinceNanos.get(broker), impairedSinceNanos.get(directory))
+        .anyMatch(sinceNanos -> sinceNanos != null && nowNanos - sinceNanos >= time.toNanos());
   }
 
   boolean isQuietFor(Duration time, long nowNanos) {

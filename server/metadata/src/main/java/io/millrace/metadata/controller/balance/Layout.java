@@ -5,6 +5,7 @@ import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.controller.partition.Move.Goal;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,9 +25,6 @@ final class Layout {
 
   /// Reports of equally full disks differ a little.
   private static final double EQUAL_WITHIN_PERCENT = 1;
-
-  /// Forced moves may fill a disk up to this share of its free space.
-  private static final double MAX_SHARE_OF_FREE_SPACE = 0.9;
 
   /// Fewest replicas first.
   static final Comparator<Node> BY_COUNT =
@@ -51,6 +49,7 @@ final class Layout {
   static final class Node {
     final BrokerView view;
     final int rack;
+    final Headroom headroom;
 
     /// The partitions that it held before the plan. So no replica moves twice.
     final List<Slot> slots = new ArrayList<>();
@@ -63,9 +62,10 @@ final class Layout {
 
     private @Nullable Map<String, Integer> countByTopic;
 
-    Node(BrokerView view, int rack) {
+    Node(BrokerView view, int rack, int diskPercent) {
       this.view = view;
       this.rack = rack;
+      this.headroom = new Headroom(view.disk(), diskPercent);
       this.usedBytes = view.disk().usedBytes();
     }
 
@@ -95,6 +95,7 @@ final class Layout {
   /// A partition.
   static final class Slot {
     final String topic;
+    final Uuid topicId;
     final int index;
     final Partition before;
     final long bytes;
@@ -102,11 +103,18 @@ final class Layout {
     /// The preferred leader first.
     final List<Node> replicas = new ArrayList<>(3);
 
+    /// Whether it is known to be below the size from which brokers report replicas.
+    boolean isSmall;
+
+    /// The directories that were chosen for new replicas, by broker.
+    Map<Integer, Uuid> directories = Map.of();
+
     /// Why it moves; null if it does not.
     @Nullable Goal goal;
 
-    Slot(String topic, int index, Partition before, long bytes) {
-      this.topic = topic;
+    Slot(Topic topic, int index, Partition before, long bytes) {
+      this.topic = topic.name();
+      this.topicId = topic.id();
       this.index = index;
       this.before = before;
       this.bytes = bytes;
@@ -114,6 +122,11 @@ final class Layout {
 
     TopicPartition name() {
       return new TopicPartition(topic, index);
+    }
+
+    private void place(Node node, Uuid directory) {
+      directories = new HashMap<>(directories);
+      directories.put(node.id(), directory);
     }
 
     /// Whether the balancer may move it at its own discretion.
@@ -144,7 +157,7 @@ final class Layout {
     Map<DiskUse.Replica, Long> sizes = new HashMap<>();
     for (BrokerView view : brokers) {
       racks.putIfAbsent(view.rack(), racks.size());
-      Node node = new Node(view, racks.getOrDefault(view.rack(), 0));
+      Node node = new Node(view, racks.getOrDefault(view.rack(), 0), diskPercent);
       nodes.add(node);
       byId.put(view.id(), node);
       view.disk().largest().forEach((replica, size) -> sizes.merge(replica, size, Math::max));
@@ -156,7 +169,7 @@ final class Layout {
               (index, partition) ->
                   slots.add(
                       new Slot(
-                          topic.name(),
+                          topic,
                           index,
                           partition,
                           sizes.getOrDefault(new DiskUse.Replica(topic.id(), index), 0L))));
@@ -178,11 +191,28 @@ final class Layout {
       slot.replicas.add(node);
       node.slots.add(slot);
       node.count++;
+      takeUnreported(slot, node);
     }
+    slot.isSmall =
+        slot.bytes == 0
+            && slot.before.originalReplicas().stream()
+                .noneMatch(id -> nodeOf.apply(id).view.disk().isTruncated());
     if (slot.before.isReassigning()) {
       hasReassignments = true;
       slot.before.adding().forEach(id -> nodeOf.apply(id).usedBytes += slot.bytes);
       slot.before.removing().forEach(id -> nodeOf.apply(id).usedBytes -= slot.bytes);
+    }
+  }
+
+  /// A report lacks the rest of a copy in progress, and the copies that have ended since.
+  private static void takeUnreported(Slot slot, Node node) {
+    if (slot.bytes == 0) {
+      return;
+    }
+    DiskUse use = node.view.disk();
+    long reported = use.largest().getOrDefault(new DiskUse.Replica(slot.topicId, slot.index), 0L);
+    if (slot.before.adding().contains(node.id()) || (reported == 0 && !use.isTruncated())) {
+      node.headroom.take(slot.before.directory(node.id()), slot.bytes - reported);
     }
   }
 
@@ -211,11 +241,10 @@ final class Layout {
 
   /// Whether a broker can take a replica that has to move somewhere.
   boolean canTake(Node node, Slot slot) {
-    long total = node.view.disk().totalBytes();
     return node.count < node.view.maxReplicas()
         && !slot.replicas.contains(node)
         && !slot.before.isOn(node.id())
-        && (total <= 0 || slot.bytes <= MAX_SHARE_OF_FREE_SPACE * (total - node.usedBytes));
+        && (slot.isSmall ? node.headroom.fitsSmall() : node.headroom.fits(slot.bytes));
   }
 
   /// Whether an optional move is allowed: it must cause no problem of racks or disks.
@@ -237,6 +266,9 @@ final class Layout {
     slot.replicas.set(slot.replicas.indexOf(from), to);
     add(from, slot, -1);
     add(to, slot, 1);
+    if (!slot.isSmall) {
+      to.headroom.take(slot.bytes).ifPresent(directory -> slot.place(to, directory));
+    }
     note(slot, goal);
   }
 

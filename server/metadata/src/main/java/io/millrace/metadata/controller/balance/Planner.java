@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -90,7 +91,10 @@ public final class Planner {
 
   private static boolean awaitsAbsentBroker(Slot slot) {
     return slot.replicas.stream()
-        .anyMatch(node -> node.view.cannotCopy() && slot.before.adding().contains(node.id()));
+        .anyMatch(
+            node ->
+                slot.before.adding().contains(node.id())
+                    && node.view.cannotCopyTo(slot.before.directory(node.id())));
   }
 
   private void evacuate(Slot slot, Node from, Goal goal) {
@@ -108,7 +112,7 @@ public final class Planner {
         noteStuck(
             from,
             slot,
-            "are being reassigned to a broker that is down, or whose disks are full or hang: repair that, or choose others with 'millrace cluster move'");
+            "are being reassigned to a broker that is down, or to a disk that is full or hangs: repair that, or choose others with 'millrace cluster move'");
       }
       return;
     }
@@ -125,7 +129,8 @@ public final class Planner {
         noteStuck(
             from,
             slot,
-            "fit on no other broker that runs: add a broker, end a maintenance, free disk space, or give them fewer replicas");
+            "fit on no other broker that runs: add a broker, end a maintenance, free disk space (moves stop at %d %%, or at a higher balancer.disk.percent), or give them fewer replicas"
+                .formatted(Headroom.MAX_PERCENT));
       } else {
         layout.move(slot, from, to, goal);
       }
@@ -249,7 +254,8 @@ public final class Planner {
                 slot.before.replicas(),
                 to,
                 Objects.requireNonNull(slot.goal),
-                slot.bytes));
+                slot.bytes,
+                Map.copyOf(slot.directories)));
       }
     }
     TreeMap<Integer, Integer> replicas = new TreeMap<>();

@@ -5,7 +5,6 @@ import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DiskUse;
 import io.millrace.metadata.Features;
-import io.millrace.metadata.Impairment;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.config.BrokerKeys;
@@ -29,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// The cluster as one round of the balancer finds it: its brokers, the moves in progress, and
 /// whether it is calm enough for moves that can wait.
 final class Survey {
+  /// Brokers report their disks every five seconds, unless their version reports none.
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(15);
+
   final ClusterImage image;
   final Config settings;
   final List<BrokerView> brokers = new ArrayList<>();
@@ -38,6 +40,10 @@ final class Survey {
 
   final Map<Integer, Integer> leaders = new HashMap<>();
   int pinned;
+
+  /// Whether a broker has yet to report its disks. Its replicas would count as empty, and its disks
+  /// as unlimited.
+  boolean awaitsReports;
 
   private final Map<Integer, DiskUse> disks;
 
@@ -59,6 +65,8 @@ final class Survey {
     Duration lostAfter = settings.get(BrokerKeys.BALANCER_RESTORE_AFTER_MS);
     for (int id : BrokerWatch.ids(image)) {
       add(id, watch.isDownFor(id, lostAfter, nowNanos));
+      awaitsReports |=
+          !disks.containsKey(id) && watch.hasStartedWithin(id, REPORT_TIMEOUT, nowNanos);
     }
     if (unstableBroker == null
         && !watch.isQuietFor(settings.get(BrokerKeys.BALANCER_QUIET_MS), nowNanos)) {
@@ -96,16 +104,16 @@ final class Survey {
       role = BrokerView.Role.AVAILABLE;
     }
     BrokerStorage storage = image.nodes().storageOf(id);
-    boolean isImpaired =
-        storage.directories().stream().anyMatch(each -> each.impairment() != Impairment.NONE);
+    Set<Uuid> impaired = BrokerWatch.impairedDirectories(storage);
     brokers.add(
         new BrokerView(
             id,
             broker.flatMap(Broker::rack).orElse(""),
             role,
-            isImpaired ? 0 : storage.maxPartitions(),
+            impaired.isEmpty() ? storage.maxPartitions() : 0,
             disks.getOrDefault(id, DiskUse.UNKNOWN),
-            broker.filter(Broker::isActive).isEmpty() || !BrokerWatch.hasUsableDisk(storage)));
+            broker.filter(Broker::isActive).isEmpty() || !BrokerWatch.hasUsableDisk(storage),
+            impaired));
   }
 
   private void add(String topic, int index, Partition partition) {

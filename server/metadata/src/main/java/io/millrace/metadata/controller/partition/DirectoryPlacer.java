@@ -3,6 +3,7 @@ package io.millrace.metadata.controller.partition;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Impairment;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.Uuid;
@@ -23,8 +24,16 @@ public final class DirectoryPlacer {
   /// because counting scans all partitions.
   private final Map<Uuid, Integer> counts = new HashMap<>();
 
+  private Map<Integer, Uuid> preferred = Map.of();
+
   public DirectoryPlacer(ClusterImage image) {
     this.image = image;
+  }
+
+  /// From now on, takes these directories of their brokers unless they are offline or impaired. The
+  /// balancer knows their free space, which the metadata lack.
+  void prefer(Map<Integer, Uuid> directories) {
+    preferred = directories;
   }
 
   /// Chooses the directory for one more replica on a broker. Zero if the broker registered none.
@@ -41,6 +50,13 @@ public final class DirectoryPlacer {
       }
     }
     BrokerStorage storage = image.nodes().storageOf(broker);
+    Uuid wanted = preferred.get(broker);
+    if (wanted != null
+        && directories.contains(wanted)
+        && storage.impairment(wanted) == Impairment.NONE) {
+      count(wanted);
+      return wanted;
+    }
     Uuid chosen = directories.getFirst();
     for (Uuid each : directories) {
       int impairment = storage.impairment(each).compareTo(storage.impairment(chosen));

@@ -38,6 +38,7 @@ public record StartMoves(List<Move> moves) implements Command<Integer> {
                 .replicas(move.to(), Partition.Reassignment.NONE, changes.directories())
                 .preferred());
       } else {
+        changes.directories().prefer(move.directories());
         var _ =
             REASSIGN.decide(
                 image,

@@ -88,7 +88,8 @@ final class PlannedCluster {
                         roles.getOrDefault(id, Role.AVAILABLE),
                         Integer.MAX_VALUE,
                         disk(id),
-                        roles.get(id) == Role.LOST))
+                        roles.get(id) == Role.LOST,
+                        Set.of()))
             .toList();
     return Planner.plan(
         topics.values(), brokers, new Planner.Options(EnumSet.allOf(Goal.class), 80, unfinished));
@@ -102,7 +103,8 @@ final class PlannedCluster {
             held.put(new DiskUse.Replica(topic(name.topic()).id(), name.partition()), size);
           }
         });
-    return new DiskUse(DISK_BYTES, held.values().stream().mapToLong(size -> size).sum(), held);
+    return new DiskUse(
+        DISK_BYTES, held.values().stream().mapToLong(size -> size).sum(), held, List.of());
   }
 
   /// Plans, and carries out the first `limit` moves, until nothing is planned. Fails if the cluster

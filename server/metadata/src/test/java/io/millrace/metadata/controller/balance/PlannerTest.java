@@ -72,7 +72,7 @@ final class PlannerTest {
     cluster.roles.put(2, Role.DRAINING);
 
     assertThat(cluster.plan().moves())
-        .containsExactly(new Move(FIRST, List.of(2, 0), List.of(3, 0), Goal.DRAIN, 0));
+        .containsExactly(new Move(FIRST, List.of(2, 0), List.of(3, 0), Goal.DRAIN, 0, Map.of()));
   }
 
   @Test
@@ -165,12 +165,25 @@ final class PlannerTest {
             600_000L));
 
     assertThat(cluster.plan().moves().getFirst())
-        .isEqualTo(new Move(FIRST, List.of(0), List.of(2), Goal.DISK, 500_000));
+        .isEqualTo(new Move(FIRST, List.of(0), List.of(2), Goal.DISK, 500_000, Map.of()));
     cluster.settle(1);
 
     assertThat(IntStream.range(0, 3).map(id -> cluster.disk(id).percent()))
         .allMatch(percent -> percent <= 75);
     assertEven(cluster.replicas());
+  }
+
+  @Test
+  void manySmallReplicasOfALostBrokerDoNotFillTheOthers() {
+    cluster.addBrokers(2, _ -> "");
+    cluster.addTopic("a", 140, index -> List.of(index % 2));
+    IntStream.range(0, 140).forEach(i -> cluster.sizes.put(new TopicPartition("a", i), 10_000L));
+    cluster.roles.put(1, Role.LOST);
+
+    cluster.settle(Integer.MAX_VALUE);
+
+    assertThat(cluster.disk(0).percent()).isEqualTo(90);
+    assertThat(cluster.plan().problems().get(1)).singleElement().asString().contains("disk space");
   }
 
   @Test
