@@ -3,6 +3,7 @@ package io.millrace.scenarios.oracle;
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.client.record.Receipt;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.Topic;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.Uuid;
@@ -247,7 +248,7 @@ public final class Ledger {
           topic.bornNanos = nanos.getAsLong();
           topic.deletedNanos = Entry.NEVER;
         }
-
+        topic.settings.note(image.config(ConfigResource.topic(each.name())), nanos());
         site.configs(image, each.name())
             .forEach(config -> topic.apply(config, each, image.archive()));
       }

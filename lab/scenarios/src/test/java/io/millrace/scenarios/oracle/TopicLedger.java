@@ -29,6 +29,7 @@ public final class TopicLedger {
   private static final int EXTRA_MARKERS = 20;
 
   public final Uuid id;
+  public final SettingsHistory settings = new SettingsHistory();
   final List<Entry> entries = new ArrayList<>();
   final Set<String> names = new TreeSet<>();
   public String name;

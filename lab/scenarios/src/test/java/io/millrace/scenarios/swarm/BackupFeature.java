@@ -1,5 +1,7 @@
 package io.millrace.scenarios.swarm;
 
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.record.ArchiveRecord;
@@ -101,6 +103,7 @@ final class BackupFeature implements Feature {
       requireTopics(
           fresh, horizonNanos, hasTime ? world.nanosAt(untilMs + ROUNDING_MS) : Entry.NEVER, notes);
     }
+    requireSettings(fresh.image(), horizonNanos);
     world.rewind(
         new Rewind(
             horizonNanos,
@@ -188,6 +191,15 @@ final class BackupFeature implements Feature {
       Checks.require(
           !isDue || fresh.image().topic(topic.id).isPresent() || notes.isLeftOut(topic),
           () -> "topic " + topic + " is not restored, and nothing has reported that");
+    }
+  }
+
+  private void requireSettings(ClusterImage restored, long horizonNanos) {
+    for (TopicLedger topic : world.ledger().topics()) {
+      restored
+          .topic(topic.id)
+          .map(each -> restored.config(ConfigResource.topic(each.name())))
+          .ifPresent(settings -> topic.settings.checkRestored(topic.name, settings, horizonNanos));
     }
   }
 
