@@ -25,7 +25,7 @@ class MessageCompatibilityTest {
   private static final int OWN_MESSAGES = 77;
 
   /// The values of our own tagged fields.
-  private static final int OWN_DATA = 8;
+  private static final int OWN_DATA = 10;
 
   @Test
   void everyMessageIsCovered() throws Exception {
