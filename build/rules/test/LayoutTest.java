@@ -35,6 +35,7 @@ final class LayoutTest {
   private static final Pattern SUPERCLASS = Pattern.compile("\\bextends (?:\\w+\\.)*(\\w+Test)\\b");
   private static final Pattern TEST_METHOD =
       Pattern.compile(" +@([a-z.]+\\.)?(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b.*");
+  private static final Pattern ARGUMENTS = Pattern.compile("(?m)^ +@\\w+Source\\b");
   private static final Pattern TYPE =
       Pattern.compile(" *([a-z]+ )*(class|record|interface) (\\w+).*");
 
@@ -69,6 +70,7 @@ final class LayoutTest {
         root,
         "cli/src/test/java/d/BaseTest.java",
         "@Tag(LONG)\nabstract class BaseTest {\n  @Test");
+    write(root, "cli/src/test/java/d/ArgsTest.java", "class ArgsTest {\n  @ValueSource(ints = 1)");
     write(root, "cli/src/test/java/d/MixTest.java", "interface MixTest {\n  @Test");
     write(root, "cli/src/test/java/d/Named.java", "class Named {\n  @org.junit.jupiter.api.Test");
     write(root, "cli/src/test/java/d/FullTest.java", "@org.junit.jupiter.api.Tag(\"long\")");
@@ -87,6 +89,7 @@ final class LayoutTest {
             each -> assertThat(each).startsWith("OneTest has a test that never runs"),
             each -> assertThat(each).startsWith("DeepTest has a test that never runs"),
             each -> assertThat(each).startsWith("TwoTest has a test that never runs"),
+            each -> assertThat(each).startsWith("ArgsTest has arguments for no test"),
             each -> assertThat(each).startsWith("MixTest has a test that never runs"),
             each -> assertThat(each).startsWith("Named has a test that never runs"),
             each -> assertThat(each).startsWith("BaseTest has a test"),
@@ -113,6 +116,7 @@ final class LayoutTest {
         checkTags(source, violations);
         checkInheritedTags(source, sources, violations);
         checkTestClasses(source, sources, violations);
+        checkArguments(source, violations);
       } else if (!USERS_OF_FEATURES.contains(source.module)) {
         checkImports(source, features, violations);
       }
@@ -171,6 +175,15 @@ final class LayoutTest {
                   "%s inherits the tag %s, where no part finds it. Repeat the tag."
                       .formatted(source.name, tag.group(1)))
           .forEach(violations::add);
+    }
+  }
+
+  /// JUnit ignores a method that has only arguments. The formatter puts a blank line before each.
+  private static void checkArguments(Source source, List<String> violations) {
+    for (String member : source.text.split("\n\n", -1)) {
+      if (ARGUMENTS.matcher(member).find() && !member.contains("@Parameterized")) {
+        violations.add(source.name + " has arguments for no test. Add @ParameterizedTest.");
+      }
     }
   }
 
