@@ -53,6 +53,7 @@ public final class TestJvm implements TestExecutionListener {
                   methodFilter(TestPattern.parse(arguments[2])))
               .build();
       TestJvm listener = new TestJvm(events);
+      Thread.setDefaultUncaughtExceptionHandler(listener::threadEnded);
       LauncherFactory.create().execute(request, listener);
       listener.write(TestEvent.Kind.END, 0, "");
       exitCode = events.checkError() ? 1 : listener.verdict;
@@ -99,13 +100,26 @@ public final class TestJvm implements TestExecutionListener {
       }
       case ABORTED ->
           executionSkipped(test, result.getThrowable().map(Throwable::getMessage).orElse(""));
-      case FAILED -> {
-        verdict = TEST_FAILED;
-        String text = name(test) + "\n" + result.getThrowable().map(TestJvm::stackTrace).orElse("");
-        write(TestEvent.Kind.FAILED, millis, text);
-        log.println("--- FAILED " + text);
-      }
+      case FAILED ->
+          fail(millis, name(test), result.getThrowable().map(TestJvm::stackTrace).orElse(""));
     }
+  }
+
+  /// JUnit does not see an assertion that fails in a thread that a test has started. Other
+  /// exceptions are only logged, because threads of clients end with them when a broker is killed.
+  private void threadEnded(Thread thread, Throwable failure) {
+    String name = "thread '" + thread.getName() + "'";
+    if (failure instanceof AssertionError) {
+      fail(0, name, stackTrace(failure));
+    } else {
+      System.err.println("Exception in " + name + " " + stackTrace(failure));
+    }
+  }
+
+  private void fail(long millis, String name, String stackTrace) {
+    verdict = TEST_FAILED;
+    write(TestEvent.Kind.FAILED, millis, name + "\n" + stackTrace);
+    log.println("--- FAILED " + name + "\n" + stackTrace);
   }
 
   @Override

@@ -91,6 +91,16 @@ final class RunnerTest {
   }
 
   @Test
+  void anAssertionThatFailsInAnotherThreadCounts() throws Exception {
+    compile(
+        "OneTest",
+        "@Test void starts() throws Exception { Thread.ofVirtual().name('other').start(() -> { assert false : 'no luck'; }).join(); }");
+    Result result = run("default");
+    assertThat(result.exitCode).isEqualTo(1);
+    assertThat(result.output).contains("thread 'other'", "no luck", "default FAILED");
+  }
+
+  @Test
   void aTestClassWithAnotherNameIsRefused() throws Exception {
     compile("OneTest", "@Test void good() {}");
     compile("TwoTests", "\n@Test void good() {}");
