@@ -166,11 +166,16 @@ final class AddVoter extends AdminCommand {
   }
 
   private int id(String text) {
+    int id;
     try {
-      return Integer.parseInt(text);
+      id = Integer.parseInt(text);
     } catch (NumberFormatException e) {
+      id = -1;
+    }
+    if (id < 0) {
       throw usageError(
           "--voter", "'" + voter + "' does not begin with the id of a node, such as 2@");
     }
+    return id;
   }
 }
