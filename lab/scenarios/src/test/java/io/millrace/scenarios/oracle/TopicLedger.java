@@ -6,6 +6,7 @@ import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.TopicKeys;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.record.RecordBatches;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -22,8 +23,6 @@ import java.util.stream.Stream;
 /// apply a setting long after it was changed, so a rule counts until the next audit.
 public final class TopicLedger {
   static final int MARKER_BYTES = 78;
-
-  private static final int EMPTY_BATCH_BYTES = 61;
 
   /// Markers of transactions that have sent no record, and those that a new coordinator repeats.
   private static final int EXTRA_MARKERS = 20;
@@ -265,7 +264,7 @@ public final class TopicLedger {
     } else if (retentionBytes < Long.MAX_VALUE
         && later(entry).mapToLong(each -> each.bytes).sum()
                 + extraMarkerBytes()
-                + (long) entry.laterRestores * EMPTY_BATCH_BYTES
+                + (long) entry.laterRestores * RecordBatches.HEADER_SIZE
             >= retentionBytes) {
       return Optional.of(Excuse.RETENTION_SIZE);
     }

@@ -20,12 +20,12 @@ import java.util.regex.Pattern;
 
 /// An operator's work with topics and their settings.
 final class TopicsFeature implements Feature {
+  private static final Pattern FILLS_DISKS = Pattern.compile("DISK_FULL|fill all disks");
+
   /// What may cost a partition of a deleted topic its last complete copy, as noted in the diary.
   private static final Pattern COSTS_COPIES =
       Pattern.compile(
-          " byte \\d+ of /|DISK_GOES_BACK|DISK_FULL|fill all disks| move | drain |restored|put back");
-
-  private static final Pattern FILLS_DISKS = Pattern.compile("DISK_FULL|fill all disks");
+          " byte \\d+ of /|DISK_GOES_BACK| move | drain |restored|put back|" + FILLS_DISKS);
 
   private final World world;
   private final Dice dice;
