@@ -171,7 +171,37 @@ public final class IndexFile {
     }
   }
 
+  /// Linux cannot write to a part of a block that it cannot read. Such a block is replaced by zeros,
+  /// and the first reader that needs its entries has the index rebuilt.
   private void write() throws IOException {
+    try {
+      writeTail();
+    } catch (DiskFullException e) {
+      throw e;
+    } catch (IOException e) {
+      if (!tryReplaceBadSectors(e)) {
+        throw e;
+      }
+      writeTail();
+    }
+  }
+
+  private boolean tryReplaceBadSectors(IOException cause) throws DiskFullException {
+    try (PartlyReadableFile damaged = PartlyReadableFile.open(disk, path())) {
+      if (damaged.findDamageEnd() == 0) {
+        return false;
+      }
+      damaged.replaceByCopy();
+      return true;
+    } catch (DiskFullException e) {
+      throw e;
+    } catch (IOException e) {
+      cause.addSuppressed(e);
+      return false;
+    }
+  }
+
+  private void writeTail() throws IOException {
     Tail current = tail;
     int bytes = (current.count - current.first) * entrySize;
     try (Disk.File file = disk.open(path(), Disk.OpenMode.CREATE_IF_MISSING)) {

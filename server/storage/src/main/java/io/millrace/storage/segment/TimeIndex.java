@@ -4,6 +4,7 @@ import io.millrace.host.Disk;
 import io.millrace.storage.file.LogNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /// The largest timestamp of a segment up to some of its batches. An entry has 8 bytes for the
@@ -42,7 +43,7 @@ public final class TimeIndex {
   /// Adds an entry if its timestamp is above the last one's. Called under the lock of the log.
   void appendIfLater(long timestamp, long offset) throws IOException {
     if (!lastTimestampKnown) {
-      lastTimestamp = entryAt(file.count() - 1).timestamp();
+      lastTimestamp = readLastTimestamp();
       lastTimestampKnown = true;
     }
     if (timestamp <= lastTimestamp) {
@@ -54,6 +55,16 @@ public final class TimeIndex {
     room.putInt(at + 8, (int) (offset - baseOffset));
     file.appended();
     lastTimestamp = timestamp;
+  }
+
+  /// -1 if the entry is damaged or gone. The next entry may then repeat it, which misleads no
+  /// search.
+  private long readLastTimestamp() throws IOException {
+    try {
+      return entryAt(file.count() - 1).timestamp();
+    } catch (CorruptIndexException | NoSuchFileException e) {
+      return -1; // A reader that needs the entry reports it, and has the index rebuilt.
+    }
   }
 
   /// The last entry with a timestamp at or below `timestamp`; [Entry#NONE] if there is none.
