@@ -154,8 +154,8 @@ public final class LogState implements LogView {
   }
 
   @Override
-  public long unflushedAbort() {
-    return flush.unflushedAbort();
+  public long unflushedMarker() {
+    return flush.unflushedMarker();
   }
 
   @Override
@@ -297,8 +297,8 @@ public final class LogState implements LogView {
     }
     if (ended.isAborted()) {
       active.transactionIndex().append(ended);
-      flush.noteAbort(BatchHeader.baseOffset(batches, at));
     }
+    flush.noteMarker(BatchHeader.baseOffset(batches, at));
     undecided.noteEnded(ended, committedOffset());
   }
 
