@@ -10,12 +10,18 @@ public enum Impairment {
   /// would stall commits if it stayed in the ISR.
   NO_COPIES,
   /// Nothing is written.
-  NO_WRITES;
+  NO_WRITES,
+  /// The disk itself does not respond. The broker's other directories may have [#NO_WRITES] because
+  /// of it, but take records again sooner. Earlier versions read this as [#NO_WRITES].
+  HANGS;
 
   /// The impairment of a replica of this topic. The internal topics may use the disk reserve, so
   /// they are unaffected until all writes stop.
   public Impairment forTopic(String topic) {
-    return this != NO_WRITES && TopicNames.isInternal(topic) ? NONE : this;
+    if (compareTo(NO_WRITES) >= 0) {
+      return NO_WRITES; // Which of the two it is, is no reason to change the leader.
+    }
+    return TopicNames.isInternal(topic) ? NONE : this;
   }
 
   /// Whether a replica cannot keep up with its leader.

@@ -8,6 +8,9 @@ import io.millrace.broker.fixture.ClusterAdmin;
 import io.millrace.broker.fixture.ClusterHistory;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.broker.fixture.SimulatedCluster.Node;
+import io.millrace.metadata.BrokerStorage;
+import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.Impairment;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.replication.LedPartition;
 import io.millrace.simulator.SimulatedHost;
@@ -85,6 +88,31 @@ final class HangingDiskTest {
     append(leader, healthy);
 
     assertThat(uncommitted(led)).isEmpty();
+  }
+
+  @Test
+  void newReplicasAvoidADiskWhoseWritesHang() {
+    createPartitions();
+    Node node = cluster.node(2);
+    List<LedPartition> led = List.copyOf(cluster.node(1).server().orElseThrow().partitions().led());
+    LedPartition hanging = copiedTo(node, HANGING, led).getFirst();
+    node.host().disk().faults().freeze(HANGING);
+    append(cluster.node(1), hanging);
+    simulation.runFor(Duration.ofSeconds(40));
+    assertThat(cluster.image().nodes().storageOf(node.id()).directories())
+        .extracting(DirectoryStatus::impairment)
+        .containsExactlyInAnyOrder(Impairment.NO_WRITES, Impairment.HANGS);
+
+    SimulatedHost client = simulation.host("second admin");
+    List<String> topics = List.of("b");
+    ClusterHistory history = new ClusterHistory(simulation, topics, PARTITIONS);
+    ClusterAdmin admin = new ClusterAdmin(client, cluster.addresses(), history, 3, 3);
+    simulation.run(client, "create topics", () -> admin.create(topics, PARTITIONS));
+
+    BrokerStorage storage = cluster.image().nodes().storageOf(node.id());
+    assertThat(cluster.image().topic("b").orElseThrow().partitions().values())
+        .extracting(partition -> storage.impairment(partition.directory(node.id())))
+        .containsOnly(Impairment.NO_WRITES);
   }
 
   @Test

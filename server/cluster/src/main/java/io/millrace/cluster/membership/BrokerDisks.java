@@ -240,17 +240,21 @@ public final class BrokerDisks {
           new DirectoryStatus(
               directory.directoryId(),
               isTrusted ? DirectoryStatus.TRUSTED : stamp,
-              isStuck ? Impairment.NO_WRITES : impairment(directory.state())));
+              impairment(directory.state(), isStuck)));
     }
     return report;
   }
 
-  private static Impairment impairment(DirectoryState state) {
+  private static Impairment impairment(DirectoryState state, boolean isStuck) {
+    if (isStuck && !state.hangs()) {
+      return Impairment.NO_WRITES;
+    }
     return switch (state) {
       case HEALTHY -> Impairment.NONE;
       case LOW_ON_SPACE -> Impairment.NO_PRODUCERS;
       case NEARLY_FULL -> Impairment.NO_COPIES;
-      case FULL, FSYNC_HANGS, IO_HANGS -> Impairment.NO_WRITES;
+      case FULL -> Impairment.NO_WRITES;
+      case FSYNC_HANGS, IO_HANGS -> Impairment.HANGS;
     };
   }
 
