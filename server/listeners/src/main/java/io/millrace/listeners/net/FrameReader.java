@@ -1,5 +1,6 @@
 package io.millrace.listeners.net;
 
+import java.time.Duration;
 import io.millrace.config.Budgets;
 import io.millrace.host.Clock;
 import io.millrace.host.Net;
@@ -36,6 +37,9 @@ final class FrameReader {
   /// at a time.
   private static final int FIRST_ALLOCATION = 2 << 20;
 
+  /// A request that takes longer has waited, for example for a disk.
+  private static final Duration SLOW_HANDLING = Duration.ofMillis(200);
+
   private final Net.Connection connection;
   private volatile RequestMemory memory;
   private final @Nullable BufferPool readBuffers;
@@ -63,6 +67,12 @@ final class FrameReader {
 
   /// The time that the client took to fill the earlier, smaller buffers of this frame.
   private volatile long earlierNanos;
+
+  /// When the last frame with a buffer of its own was complete.
+  private long filledNanos;
+
+  /// Whether its handling was slow. The next such frame probably goes to the same disk.
+  private boolean wasSlow;
 
   private volatile boolean awaitsMemory;
   private volatile boolean isAborted;
@@ -240,6 +250,7 @@ final class FrameReader {
       owned = null; // first: a buffer that is released twice would serve two requests at once
       RequestMemory from = Objects.requireNonNull(lender);
       lender = null;
+      wasSlow = clock.nanos() - filledNanos > SLOW_HANDLING.toNanos();
       from.release(used);
     }
   }
@@ -276,6 +287,7 @@ final class FrameReader {
       arrival.moved(count);
       buffer.limit(buffer.capacity());
     }
+    filledNanos = clock.nanos();
     return buffer.flip();
   }
 
@@ -285,9 +297,7 @@ final class FrameReader {
     earlierNanos = owned == null ? 0 : earlierNanos + clock.nanos() - acquiredNanos;
     awaitsMemory = true;
     ByteBuffer buffer =
-        owned == null
-            ? memory.acquire(bytes, () -> isAborted)
-            : memory.grow(owned, bytes, () -> isAborted);
+        owned == null ? acquire(bytes) : memory.grow(owned, bytes, () -> isAborted);
     awaitsMemory = false;
     if (buffer == null) {
       throw new ClosedChannelException();
@@ -298,6 +308,12 @@ final class FrameReader {
     acquiredNanos = clock.nanos();
     arrival.begin();
     return buffer;
+  }
+
+  private @Nullable ByteBuffer acquire(int bytes) throws InterruptedException {
+    return wasSlow
+        ? memory.acquireForSlow(bytes, () -> isAborted)
+        : memory.acquire(bytes, () -> isAborted);
   }
 
   /// Ends a wait for memory, because the connection is closed. Any task may call this.

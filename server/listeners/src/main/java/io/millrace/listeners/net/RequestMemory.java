@@ -4,10 +4,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// failed allocation also waits for memory. If no other request will release any, because there is
 /// none or all are waiting to grow, the request gets an `OutOfMemoryError`: its connection is
 /// closed, and the others continue.
+///
+/// Requests that are expected to be handled slowly share half of the capacity ([#acquireForSlow]).
+/// So the producers of an overloaded disk leave room for the other clients.
 ///
 /// Small buffers have power-of-two sizes, and up to [#KEPT_BYTES] of them are pooled for later
 /// requests. All others are freed at once. Left to the garbage collector, they would occupy memory
@@ -52,6 +58,16 @@ public final class RequestMemory {
   /// The sizes of the requests that wait for their first buffer, in the order of their arrival.
   @GuardedBy("lock")
   private final TreeMap<Long, Integer> queue = new TreeMap<>();
+
+  /// The tickets of the requests that wait in [#acquireForSlow].
+  @GuardedBy("lock")
+  private final TreeSet<Long> slowQueue = new TreeSet<>();
+
+  @GuardedBy("lock")
+  private final Set<ByteBuffer> slowBuffers = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  @GuardedBy("lock")
+  private long slowBytes;
 
   @GuardedBy("lock")
   private long nextTicket;
@@ -108,6 +124,45 @@ public final class RequestMemory {
       return acquireInTurn(capacityFor(size), isAborted);
     } finally {
       lock.unlock();
+    }
+  }
+
+  /// Like [#acquire], for a request that will probably hold its buffer for long. Such requests get
+  /// theirs in the order of arrival.
+  @Nullable ByteBuffer acquireForSlow(int size, BooleanSupplier isAborted)
+      throws InterruptedException {
+    int bytes = capacityFor(size);
+    lock.lock();
+    try {
+      return acquireFromSlowShare(bytes, isAborted);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private @Nullable ByteBuffer acquireFromSlowShare(int bytes, BooleanSupplier isAborted)
+      throws InterruptedException {
+    long ticket = nextTicket++;
+    slowQueue.add(ticket);
+    try {
+      while (slowQueue.first() != ticket || (slowBytes > 0 && slowBytes + bytes > capacity / 2)) {
+        if (isAborted.getAsBoolean()) {
+          return null;
+        }
+        awaitRelease(0);
+      }
+      ByteBuffer buffer = acquireInTurn(bytes, isAborted);
+      if (buffer != null) {
+        slowBuffers.add(buffer);
+        slowBytes += bytes;
+      }
+      return buffer;
+    } finally {
+      slowQueue.remove(ticket);
+      if (!slowQueue.isEmpty()) {
+        wake();
+      }
     }
   }
 
@@ -199,6 +254,9 @@ public final class RequestMemory {
     try {
       if (buffer == overdraft) {
         overdraft = null;
+      }
+      if (slowBytes > 0 && slowBuffers.remove(buffer)) {
+        slowBytes -= bytes;
       }
       if (bytes <= LARGEST_KEPT && keptBytes + bytes <= KEPT_BYTES) {
         kept[sizeClass(bytes)].push(buffer);

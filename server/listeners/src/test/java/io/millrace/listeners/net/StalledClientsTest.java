@@ -1,5 +1,8 @@
 package io.millrace.listeners.net;
 
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.TreeMap;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.config.ListenerSecurity;
@@ -33,6 +36,8 @@ final class StalledClientsTest {
   private final Simulation simulation = new Simulation(1);
   private final SimulatedHost client = simulation.host("client");
   private final RequestMemory memory = new RequestMemory(4 << 20);
+  private final ReentrantLock slowDisk = new ReentrantLock(true);
+  private final Map<String, Integer> slowWrites = new TreeMap<>();
   private int handled;
 
   @BeforeEach
@@ -48,7 +53,12 @@ final class StalledClientsTest {
                   }
 
                   @Override
-                  public Reply handle(ProduceRequest request, RequestContext context) {
+                  public Reply handle(ProduceRequest request, RequestContext context)
+                      throws InterruptedException {
+                    if (context.clientId().startsWith("slow disk")) {
+                      writeSlowly(host, context.clientId());
+                      return new Reply.Silent();
+                    }
                     handled++;
                     return context.clientId().equals("waits") ? never(host) : new Reply.Silent();
                   }
@@ -65,6 +75,16 @@ final class StalledClientsTest {
           server.serve("PLAINTEXT", host.net().listen(CLIENTS), logins, apis);
           server.serveNodes("CONTROLLER", host.net().listen(NODES), logins, apis);
         });
+  }
+
+  private void writeSlowly(SimulatedHost host, String clientId) throws InterruptedException {
+    slowDisk.lock();
+    try {
+      host.clock().sleep(Duration.ofMillis(500));
+      slowWrites.merge(clientId, 1, Integer::sum);
+    } finally {
+      slowDisk.unlock();
+    }
   }
 
   private static Reply never(SimulatedHost host) {
@@ -147,6 +167,31 @@ final class StalledClientsTest {
     IntStream.range(0, 12).forEach(_ -> send(CLIENTS, 10, Duration.ofMillis(200)));
     simulation.runFor(Duration.ofSeconds(15));
     assertThat(handled).isEqualTo(12);
+  }
+
+  @Test
+  void theProducersOfASlowDiskLeaveHalfOfTheMemoryAndTakeTurns() {
+    int producers = 20;
+    for (int i = 0; i < producers; i++) {
+      String clientId = "slow disk " + i;
+      client
+          .tasks()
+          .start(
+              clientId,
+              () -> {
+                Net.Connection connection = client.net().connect(CLIENTS, Deadline.NEVER);
+                while (true) {
+                  connection.write(PausedClientTest.request(1_000_000, clientId));
+                }
+              });
+    }
+    simulation.runFor(Duration.ofSeconds(35));
+    assertThat(memory.heldBytes()).isEqualTo(2 << 20);
+    assertThat(slowWrites.values()).hasSize(producers).allMatch(count -> count >= 3);
+
+    send(CLIENTS, 10, Duration.ZERO);
+    simulation.runFor(Duration.ofMillis(400));
+    assertThat(handled).isEqualTo(1);
   }
 
   @Test
