@@ -52,10 +52,11 @@ final class ResponseWriter {
   ///
   /// A consumer prefetches records before it processes the previous ones, and many read nothing
   /// until they are done. Records that wait in their file take no memory, so they may wait for
-  /// `maxIdleNanos`. For encryption they must be copied, into memory that all connections share.
+  /// `maxIdleNanos`. For encryption they must be copied, into buffers that all connections share.
+  /// They then wait that long only while there are enough of those.
   boolean isStalled(long now, long stallNanos, long maxIdleNanos) {
-    return progress.isStalled(
-        now, hasRecords && !socket.copiesFiles() ? Math.max(stallNanos, maxIdleNanos) : stallNanos);
+    boolean mayWait = hasRecords && (!socket.copiesFiles() || buffers.hasSpare());
+    return progress.isStalled(now, mayWait ? Math.max(stallNanos, maxIdleNanos) : stallNanos);
   }
 
   /// Takes the memory of later responses from `others`.
