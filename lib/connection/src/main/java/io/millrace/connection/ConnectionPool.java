@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Deadline;
 import io.millrace.host.Host;
 import io.millrace.host.Net;
+import io.millrace.host.Tasks;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.security.sasl.Credentials;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The outgoing connections of a client or node. Opens them, keeps idle ones for reuse, and closes
@@ -68,11 +70,28 @@ public final class ConnectionPool implements Closeable {
   /// Creates a pool whose connections authenticate first.
   public ConnectionPool(
       Host host, String clientId, int maxResponseBytes, Optional<Credentials> credentials) {
+    this(host, clientId, maxResponseBytes, credentials, host.tasks()::start);
+  }
+
+  /// Creates the pool of a node. A platform thread enforces its timeouts, so that a heartbeat to a
+  /// dead controller fails in time however busy the clients keep the virtual threads.
+  public static ConnectionPool ofNode(
+      Host host, String clientId, int maxResponseBytes, Optional<Credentials> credentials) {
+    return new ConnectionPool(
+        host, clientId, maxResponseBytes, credentials, host.tasks()::startDedicated);
+  }
+
+  private ConnectionPool(
+      Host host,
+      String clientId,
+      int maxResponseBytes,
+      Optional<Credentials> credentials,
+      BiConsumer<String, Tasks.Body> starter) {
     this.authenticator = credentials.map(given -> new SaslAuthenticator(host, given));
     this.host = host;
     this.clientId = clientId;
     this.maxResponseBytes = maxResponseBytes;
-    host.tasks().start("connection watch", this::watch);
+    starter.accept("connection watch", this::watch);
   }
 
   long nanos() {

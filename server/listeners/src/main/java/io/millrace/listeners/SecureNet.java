@@ -191,7 +191,7 @@ public final class SecureNet {
   /// @param security the settings of the listener where the other nodes are reached
   public ConnectionPool pool(ListenerSecurity security, int nodeId, int maxBytes)
       throws IOException {
-    return new ConnectionPool(
+    return ConnectionPool.ofNode(
         host.with(of(security, "connections to other nodes")),
         ClientConnection.NODE_CLIENT_ID + nodeId,
         maxBytes,
