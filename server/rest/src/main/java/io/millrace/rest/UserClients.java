@@ -209,6 +209,7 @@ public final class UserClients {
     @Override
     public void close() {
       share.release();
+      share.admitWindow(0);
       RecordAdmission.CURRENT.set(outer);
       if (isReading) {
         readers.release();

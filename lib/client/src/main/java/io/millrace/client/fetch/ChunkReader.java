@@ -41,6 +41,7 @@ public final class ChunkReader implements AutoCloseable {
   private final Set<Long> abortedProducers = new HashSet<>();
   private final @Nullable RecordAdmission admission = RecordAdmission.CURRENT.get();
   private @Nullable RecordCursor records;
+  private boolean isWindowAdmitted;
   private @Nullable ClientException stuck;
 
   ChunkReader(Chunk chunk) {
@@ -71,7 +72,7 @@ public final class ChunkReader implements AutoCloseable {
           if (!nextBatch()) {
             return null;
           }
-        } else if (!(admission == null ? open.next() : admission.next(open, 0))) {
+        } else if (!advance(open)) {
           close();
         } else if (open.offset() >= from) {
           return record(open);
@@ -88,6 +89,17 @@ public final class ChunkReader implements AutoCloseable {
     } catch (LinkageError e) {
       throw missingCodec();
     }
+  }
+
+  private boolean advance(RecordCursor open) {
+    if (admission == null) {
+      return open.next();
+    }
+    if (!isWindowAdmitted) {
+      admission.admitWindow(batch.maxWindowBytes());
+      isWindowAdmitted = true;
+    }
+    return admission.next(open, 0);
   }
 
   /// The records are valid, so the reader must not skip them: every later call fails too.
@@ -143,6 +155,10 @@ public final class ChunkReader implements AutoCloseable {
     if (open != null) {
       open.close();
       records = null;
+    }
+    if (admission != null && isWindowAdmitted) {
+      isWindowAdmitted = false;
+      admission.admitWindow(0);
     }
   }
 }

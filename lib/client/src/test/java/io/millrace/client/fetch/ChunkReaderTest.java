@@ -1,5 +1,8 @@
 package io.millrace.client.fetch;
 
+import org.jspecify.annotations.Nullable;
+import io.millrace.protocol.record.Compression;
+import io.millrace.client.internal.record.RecordAdmission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -23,6 +26,50 @@ final class ChunkReaderTest {
     return batch.build();
   }
 
+  private static ChunkReader read(ByteBuffer batches, long end) {
+    Sink sink =
+        new Sink() {
+          @Override
+          public void take(Chunk chunk) {}
+
+          @Override
+          public void fail(ClientException reason) {}
+        };
+    PartitionFeed feed =
+        new PartitionFeed(new TopicPartition("news", 0), 0, new ReadAhead(1, () -> {}), sink);
+    return new Chunk(feed, batches, List.of(), 0, end, null).records();
+  }
+
+  @Test
+  void aWindowIsAdmittedBeforeItIsFilledAndARefusalSkipsNoRecord() {
+    RecordBatchBuilder batch = new RecordBatchBuilder().compression(Compression.ZSTD);
+    batch.append(0, null, new byte[5 << 20]);
+    List<Long> windows = new ArrayList<>();
+    RecordAdmission.CURRENT.set(
+        new RecordAdmission() {
+          @Override
+          public @Nullable String admit(long bytes) {
+            assertThat(windows).hasSize(2);
+            return null;
+          }
+
+          @Override
+          public void admitWindow(long bytes) {
+            windows.add(bytes >> 20);
+            if (windows.size() == 1) {
+              throw new IllegalStateException("no memory yet");
+            }
+          }
+        });
+    try (ChunkReader records = read(batch.build(), 1)) {
+      assertThatExceptionOfType(IllegalStateException.class).isThrownBy(records::next);
+      assertThat(records.next()).extracting(StoredRecord::offset).isEqualTo(0L);
+    } finally {
+      RecordAdmission.CURRENT.remove();
+    }
+    assertThat(windows).containsExactly(5L, 5L, 0L);
+  }
+
   /// The rest of the batch cannot be parsed reliably.
   @Test
   void aDamagedRecordCostsTheRestOfItsBatchAndNoMore() {
@@ -34,17 +81,7 @@ final class ChunkReaderTest {
     header.setProducer(-1, (short) -1, -1); // recomputes the checksum
     ByteBuffer both = ByteBuffer.allocate(2 * first.remaining()).put(first).put(batch(3)).flip();
 
-    Sink sink =
-        new Sink() {
-          @Override
-          public void take(Chunk chunk) {}
-
-          @Override
-          public void fail(ClientException reason) {}
-        };
-    PartitionFeed feed =
-        new PartitionFeed(new TopicPartition("news", 0), 0, new ReadAhead(1, () -> {}), sink);
-    ChunkReader records = new Chunk(feed, both, List.of(), 0, 6, null).records();
+    ChunkReader records = read(both, 6);
     assertThat(records.next()).extracting(StoredRecord::offset).isEqualTo(0L);
     assertThatExceptionOfType(ClientException.Unreadable.class)
         .isThrownBy(records::next)

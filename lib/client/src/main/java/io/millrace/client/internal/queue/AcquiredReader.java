@@ -88,6 +88,9 @@ public final class AcquiredReader {
 
   /// Returns what is wrong with the batch; null if nothing is.
   private @Nullable String readRecords(BatchCursor batch) {
+    if (admission != null) {
+      admission.admitWindow(batch.maxWindowBytes());
+    }
     try (RecordCursor record = batch.records(DecompressionLimit.UNLIMITED)) {
       while (range < ranges.size()
           && (admission == null ? record.next() : admission.next(record, heldBytes))) {
@@ -114,6 +117,10 @@ public final class AcquiredReader {
       return "their batch has " + e.getMessage();
     } catch (LinkageError e) {
       throw missingCodec(batch);
+    } finally {
+      if (admission != null) {
+        admission.admitWindow(0);
+      }
     }
   }
 

@@ -18,6 +18,10 @@ public interface RecordAdmission {
   /// @param bytes the heap that the records take
   @Nullable String admit(long bytes);
 
+  /// Waits for the memory outside the heap that the decompression of a batch takes. It replaces
+  /// that of the previous batch, and 0 releases it.
+  default void admitWindow(long bytes) {}
+
   /// The heap of the record at a cursor.
   static long bytesOf(RecordCursor record) {
     return record.sizeInBytes() + (long) HEADER_BYTES * record.headerCount();
