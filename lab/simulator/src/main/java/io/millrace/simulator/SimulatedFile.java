@@ -106,6 +106,9 @@ final class SimulatedFile implements Disk.File {
     disk.mayYield();
     checkWritable();
     disk.checkFault(Operation.WRITE, name);
+    if (size % Disk.DIRECT_BLOCK_BYTES != 0 && !inode.bytes().isReadable(size, 1)) {
+      throw DiskFaults.error(name); // XFS reads the block to clear its rest.
+    }
     disk.trace("truncate", name, size);
     inode.bytes().truncate(size);
   }

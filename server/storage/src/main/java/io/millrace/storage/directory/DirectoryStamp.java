@@ -3,7 +3,7 @@ package io.millrace.storage.directory;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
 import io.millrace.host.LostWrites;
-import io.millrace.storage.file.PartlyReadableFile;
+import io.millrace.storage.file.BadSectors;
 import io.millrace.storage.file.SmallFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,13 +58,7 @@ final class DirectoryStamp {
 
   static DirectoryStamp read(Disk disk, Path directory) throws IOException {
     Path path = directory.resolve(FILE);
-    if (disk.exists(path)) {
-      try (PartlyReadableFile file = PartlyReadableFile.open(disk, path)) {
-        if (file.findDamageEnd() > 0) {
-          file.replaceByCopy();
-        }
-      }
-    }
+    var _ = BadSectors.replace(disk, path);
     ByteBuffer bytes = SmallFile.readChecksummed(disk, path).orElse(ByteBuffer.allocate(0));
     long sequence = 0;
     long stamp = NONE;
@@ -108,14 +102,21 @@ final class DirectoryStamp {
   /// Durably sets the stamp to the result of `change`. Writes even if the value is unchanged.
   void write(LongUnaryOperator change, LongUnaryOperator recordedChange) throws IOException {
     lock.lock();
-    try (Disk.File file = disk.open(directory.resolve(FILE), Disk.OpenMode.CREATE_IF_MISSING)) {
+    try {
       long next = change.applyAsLong(stamp);
       long nextRecorded = recordedChange.applyAsLong(recorded);
       ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);
       slot.putInt(MAGIC).putLong(sequence + 1).putLong(next).putLong(nextRecorded);
       slot.putInt(checksum(slot)).flip();
-      file.write(slot, (sequence + 1) % 2 * SLOT_DISTANCE);
-      file.force();
+      long position = (sequence + 1) % 2 * SLOT_DISTANCE;
+      BadSectors.change(
+          disk,
+          directory.resolve(FILE),
+          Disk.OpenMode.CREATE_IF_MISSING,
+          file -> {
+            file.write(slot.duplicate(), position);
+            file.force();
+          });
       if (!isNameDurable) {
         disk.forceDirectory(directory);
         isNameDurable = true;

@@ -24,11 +24,11 @@ public final class PartitionMetadata {
   public static void write(Disk disk, Path directory, Uuid topicId) throws IOException {
     byte[] text =
         (PREFIX + topicId + "\n" + checksumLine(topicId) + "\n").getBytes(StandardCharsets.UTF_8);
-    try (Disk.File file =
-        disk.open(
-            directory.resolve(LogNames.PARTITION_METADATA), Disk.OpenMode.CREATE_IF_MISSING)) {
-      file.write(ByteBuffer.wrap(text), 0);
-    }
+    BadSectors.change(
+        disk,
+        directory.resolve(LogNames.PARTITION_METADATA),
+        Disk.OpenMode.CREATE_IF_MISSING,
+        file -> file.write(ByteBuffer.wrap(text), 0));
   }
 
   public static void force(Disk disk, Path directory) throws IOException {

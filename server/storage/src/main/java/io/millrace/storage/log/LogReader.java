@@ -275,10 +275,11 @@ public final class LogReader {
   private static int search(Segment segment, long offset, int size) throws IOException {
     OffsetIndex index = segment.offsetIndex();
     OffsetIndex.Entry entry = index.floorOffset(offset);
-    if (!entry.isNone() && (entry.position() < 0 || entry.position() >= size)) {
+    // No entry is for the first batch, so position 0 is damage too.
+    if (!entry.isNone() && (entry.position() <= 0 || entry.position() >= size)) {
       throw new CorruptIndexException(
           segment.baseOffset(),
-          "the index points to position " + entry.position() + ", outside of " + segment);
+          "the index points to position " + entry.position() + " of " + segment);
     }
     Disk.File file = segment.file().acquire();
     try {

@@ -3,6 +3,7 @@ package io.millrace.storage.producer;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.segment.Deletions;
 import io.millrace.storage.segment.LinkedSegments;
@@ -146,7 +147,7 @@ public final class LogFiles {
       return baseOffset;
     }
     ByteBuffer last = ByteBuffer.allocate(entry);
-    try (Disk.File file = disk.openReadOnly(directory.resolve(name))) {
+    try (Disk.File file = PartlyReadableFile.open(disk, directory.resolve(name))) {
       file.read(last, (long) (size / entry - 1) * entry);
     }
     int relative = last.getInt(entry == OffsetIndex.ENTRY_SIZE ? 0 : entry - Integer.BYTES);

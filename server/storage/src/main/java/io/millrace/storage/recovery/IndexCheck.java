@@ -1,6 +1,7 @@
 package io.millrace.storage.recovery;
 
 import io.millrace.host.Disk;
+import io.millrace.storage.file.BadSectors;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.segment.CorruptIndexException;
 import io.millrace.storage.segment.IndexFile;
@@ -55,9 +56,7 @@ final class IndexCheck {
       throws IOException {
     int size = LogFiles.sizeOf(disk, index.path());
     if (isLast && size > wanted) {
-      try (Disk.File file = disk.open(index.path(), Disk.OpenMode.EXISTING)) {
-        file.truncate(wanted);
-      }
+      BadSectors.change(disk, index.path(), Disk.OpenMode.EXISTING, file -> file.truncate(wanted));
       return true;
     }
     return size == wanted;

@@ -5,6 +5,7 @@ import io.millrace.host.LostWrites;
 import io.millrace.protocol.record.TornWrite;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.LostOffsets;
+import io.millrace.storage.file.BadSectors;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
@@ -484,6 +485,7 @@ final class RecoveredSegments {
             segment.offsetIndex().file(),
             segment.timeIndex().file(),
             segment.transactionIndex().file())) {
+      var _ = BadSectors.replace(disk, index.path());
       var _ = LostWrites.rewrite(disk, index.path(), 0, LogFiles.sizeOf(disk, index.path()));
     }
   }

@@ -1,5 +1,6 @@
 package io.millrace.storage.segment;
 
+import io.millrace.storage.file.BadSectors;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.storage.file.LogNames;
@@ -171,45 +172,19 @@ public final class IndexFile {
     }
   }
 
-  /// Linux cannot write to a part of a block that it cannot read. Such a block is replaced by zeros,
-  /// and the first reader that needs its entries has the index rebuilt.
   private void write() throws IOException {
-    try {
-      writeTail();
-    } catch (DiskFullException e) {
-      throw e;
-    } catch (IOException e) {
-      if (!tryReplaceBadSectors(e)) {
-        throw e;
-      }
-      writeTail();
-    }
-  }
-
-  private boolean tryReplaceBadSectors(IOException cause) throws DiskFullException {
-    try (PartlyReadableFile damaged = PartlyReadableFile.open(disk, path())) {
-      if (damaged.findDamageEnd() == 0) {
-        return false;
-      }
-      damaged.replaceByCopy();
-      return true;
-    } catch (DiskFullException e) {
-      throw e;
-    } catch (IOException e) {
-      cause.addSuppressed(e);
-      return false;
-    }
-  }
-
-  private void writeTail() throws IOException {
     Tail current = tail;
     int bytes = (current.count - current.first) * entrySize;
-    try (Disk.File file = disk.open(path(), Disk.OpenMode.CREATE_IF_MISSING)) {
-      if (current.first == 0) {
-        file.truncate(0);
-      }
-      file.write(current.entries.slice(0, bytes), (long) current.first * entrySize);
-    }
+    BadSectors.change(
+        disk,
+        path(),
+        Disk.OpenMode.CREATE_IF_MISSING,
+        file -> {
+          if (current.first == 0) {
+            file.truncate(0);
+          }
+          file.write(current.entries.slice(0, bytes), (long) current.first * entrySize);
+        });
   }
 
   /// Forces the file.
@@ -236,9 +211,8 @@ public final class IndexFile {
       tail = new Tail(current.first, copy, count);
       return;
     }
-    try (Disk.File file = disk.open(path(), Disk.OpenMode.EXISTING)) {
-      file.truncate((long) count * entrySize);
-    }
+    BadSectors.change(
+        disk, path(), Disk.OpenMode.EXISTING, file -> file.truncate((long) count * entrySize));
     tail = new Tail(count, NO_BYTES, count);
   }
 
@@ -259,10 +233,18 @@ public final class IndexFile {
       delete();
       return;
     }
-    try (Disk.File file = disk.open(path(), Disk.OpenMode.EXISTING)) {
-      file.truncate((long) count * entrySize);
-      file.force();
-    }
+    cutDurably(disk, path(), (long) count * entrySize);
+  }
+
+  static void cutDurably(Disk disk, Path path, long size) throws IOException {
+    BadSectors.change(
+        disk,
+        path,
+        Disk.OpenMode.EXISTING,
+        file -> {
+          file.truncate(size);
+          file.force();
+        });
   }
 
   /// Frees the blocks that were read for look-ups.

@@ -118,10 +118,7 @@ public final class TransactionIndex {
 
   /// Removes the entries after the first `entries` from a file, durably, as [#truncateTo] does.
   public static void cutOff(Disk disk, Path path, int entries) throws IOException {
-    try (Disk.File opened = disk.open(path, Disk.OpenMode.EXISTING)) {
-      opened.truncate((long) entries * ENTRY_SIZE);
-      opened.force();
-    }
+    IndexFile.cutDurably(disk, path, (long) entries * ENTRY_SIZE);
   }
 
   /// Reads all entries. Throws [CorruptIndexException] or `NoSuchFileException` if they cannot be

@@ -448,6 +448,27 @@ final class UncleanDiskTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {".index", ".timeindex"})
+  void anIndexIsCutAtABadSector(String suffix) {
+    LogConfig dense = ConfigBuilder.from(REPLICATED).indexIntervalBytes(1).build();
+    run(
+        () -> {
+          LogDirectory directory = LogDirectory.open(host, FIRST, options);
+          PartitionLog log = Fixture.openLog(directory, dense);
+          for (int i = 0; i < BATCHES; i++) {
+            Fixture.append(log, Fixture.batch(1, 100, i));
+            if (i == BATCHES / 2) {
+              log.flush();
+            }
+          }
+          directory.checkpoint();
+        });
+    host.disk().breakSector(Fixture.file(FIRST, 0, suffix), 0);
+
+    run(() -> checkWhole(Fixture.openLog(LogDirectory.open(host, FIRST, options), dense)));
+  }
+
   @Test
   void aDiskThatIsAwayIsNotTakenForBadSectors() {
     options = Fixture.OPTIONS;
