@@ -84,7 +84,6 @@ public final class LogState implements LogView {
   private long rollJitterMs;
 
   private boolean haveEpochsChanged;
-  private boolean hasAppended;
   private Supplier<@Nullable RemoteLog> remote = () -> null;
 
   LogState(
@@ -244,7 +243,9 @@ public final class LogState implements LogView {
       lastOffset = BatchHeader.lastOffset(batches, at);
       maxTimestamp = Math.max(maxTimestamp, BatchHeader.maxTimestamp(batches, at));
     }
-    if ((!hasAppended && !segments.active().isEndReadable())
+    long nowNanos = host.clock().nanos();
+    // The last block of a segment that has been idle may have left the page cache.
+    if ((!segments.active().isBeingWritten(nowNanos) && !segments.active().isEndReadable())
         || segments
             .active()
             .mustRoll(
@@ -260,10 +261,8 @@ public final class LogState implements LogView {
       roll(isGapSmall ? endOffset : BatchHeader.baseOffset(batches, begin), nowMs);
     }
     Segment active = segments.active();
-    long nowNanos = host.clock().nanos();
     CacheUse cache = flush.cacheUse(active, readers, nowNanos);
     active.write(batches, nowNanos, flush.writeBehind(config), cache);
-    hasAppended = true;
     // The remaining steps need no disk space, so the append cannot fail for lack of it.
 
     for (int at = begin; at < end; at += (int) BatchHeader.sizeInBytes(batches, at)) {

@@ -448,6 +448,21 @@ final class UncleanDiskTest {
         });
   }
 
+  @Test
+  void soDoesOneWhoseLastSectorGoesBadWhileItIsIdle() {
+    options = Fixture.OPTIONS;
+    live(
+        (directory, log) -> {
+          append(log, BATCHES);
+          host.clock().sleep(Duration.ofMinutes(2));
+          host.disk().breakSector(SEGMENT, host.disk().content(SEGMENT).orElseThrow().length - 1);
+          Fixture.append(log, Fixture.batch(1, 100, 1));
+          log.flush();
+          assertThat(directory.isFailed()).isFalse();
+          assertThat(Fixture.readAll(log, BATCHES, 1 << 20)).hasSize(1);
+        });
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {".index", ".timeindex"})
   void anIndexIsCutAtABadSector(String suffix) {
