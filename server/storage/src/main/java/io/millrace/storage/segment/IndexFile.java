@@ -1,8 +1,8 @@
 package io.millrace.storage.segment;
 
-import io.millrace.storage.file.BadSectors;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
+import io.millrace.storage.file.BadSectors;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.PartlyReadableFile;
 import java.io.IOException;
@@ -192,9 +192,7 @@ public final class IndexFile {
     try (Disk.File file = disk.open(path(), Disk.OpenMode.EXISTING)) {
       file.force();
     } catch (NoSuchFileException e) {
-      if (fileEntries() > 0) {
-        throw e;
-      }
+      // It has no entries, or was removed. A reader or the next start then rebuilds it.
     }
   }
 

@@ -183,6 +183,15 @@ final class SegmentRepairTest {
     assertThat(LossReport.of(log)).isEmpty();
   }
 
+  /// The reader deletes the indexes to rebuild them, and then finds no segment.
+  @Test
+  void anActiveSegmentThatAReaderHasMissedIsCopied() throws Exception {
+    damage(host.disk(), temporary.resolve("data"), 12, Damage.FILE_GONE);
+    assertThatThrownBy(() -> log.read(13, 1000, BATCHES, true)).isInstanceOf(IOException.class);
+    assertThat(new SegmentRepair(log, new Copies(other)).run(13)).isTrue();
+    assertHoldsForGood();
+  }
+
   @ParameterizedTest
   @EnumSource(names = "FILE_GONE", mode = EnumSource.Mode.EXCLUDE)
   void whatNobodyHasIsAJumpInOffsets(Damage damage) throws Exception {
