@@ -1,12 +1,15 @@
 package io.millrace.quorum;
 
 import io.millrace.host.Disk;
+import io.millrace.host.LaterFormatException;
+import io.millrace.host.ShortageException;
 import io.millrace.quorum.file.CheckedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The file `witness` of a voter, for [Witnesses]: magic, version, whether this voter has lost
 /// entries, then node id, term and committed index of each other voter, CRC32C. A voter without a
@@ -33,7 +36,7 @@ final class WitnessFile {
 
   static WitnessFile open(Disk disk, Path directory) throws IOException {
     Path path = directory.resolve(NAME);
-    ByteBuffer bytes = disk.exists(path) ? CheckedFile.read(disk, path, MAGIC, VERSION) : null;
+    ByteBuffer bytes = disk.exists(path) ? read(disk, path) : null;
     TreeMap<Integer, Witnesses.Progress> known = new TreeMap<>();
     boolean isBehind = false;
     if (bytes != null
@@ -46,6 +49,19 @@ final class WitnessFile {
       }
     }
     return new WitnessFile(disk, directory, new Content(isBehind, known));
+  }
+
+  /// A failed read may succeed later, so it does not make the voter forget that it has lost
+  /// entries.
+  private static @Nullable ByteBuffer read(Disk disk, Path path) throws IOException {
+    try {
+      return CheckedFile.read(disk, path, MAGIC, VERSION);
+    } catch (ShortageException | LaterFormatException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new IOException(
+          e.getMessage() + ". Check the disk. If only this file is damaged, delete it", e);
+    }
   }
 
   Path path() {

@@ -1,6 +1,7 @@
 package io.millrace.quorum.file;
 
 import io.millrace.host.Disk;
+import io.millrace.host.ShortageException;
 import io.millrace.metadata.log.Quorum.Voter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,7 +47,15 @@ public final class ProvenAddress {
     if (!disk.exists(file)) {
       return "";
     }
-    ByteBuffer content = CheckedFile.read(disk, file);
+    ByteBuffer content;
+    try {
+      content = CheckedFile.read(disk, file);
+    } catch (ShortageException e) {
+      throw e;
+    } catch (IOException e) {
+      LOG.warn("Cannot read {}: {}", file, e.getMessage());
+      content = null;
+    }
     if (content == null) {
       LOG.warn(
           "{} is damaged. If this node is the only voter, its settings give its address", file);
