@@ -122,7 +122,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     this.probe = probe;
     this.nextResignation = clock.deadlineIn(Duration.ZERO);
     this.fencing = new BrokerFencing(host, controller);
-    this.reports = new DirectoryReports(clock, controller);
+    this.reports = new DirectoryReports(host, controller);
   }
 
   /// The time without a heartbeat after which a broker is fenced.

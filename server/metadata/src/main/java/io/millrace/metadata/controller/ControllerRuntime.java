@@ -11,6 +11,7 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.decision.Command;
+import io.millrace.metadata.controller.decision.UrgentCommand;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.record.MetadataRecord;
@@ -128,9 +129,9 @@ public final class ControllerRuntime implements Closeable, MetadataLog.Follower 
     return proposals.isAccepting();
   }
 
-  /// Whether a command would have to wait for the decision of another.
-  boolean isDeciding() {
-    return proposals.isDeciding();
+  /// See [Proposals#tryPropose].
+  boolean tryPropose(UrgentCommand<?> command) throws CommandFailedException {
+    return proposals.tryPropose(command);
   }
 
   /// Decides a command, and waits until the decision is committed and applied on this node.

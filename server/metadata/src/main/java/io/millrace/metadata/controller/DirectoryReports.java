@@ -3,6 +3,8 @@ package io.millrace.metadata.controller;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import io.millrace.host.Tasks;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
@@ -10,7 +12,9 @@ import io.millrace.metadata.DirectoryStatus;
 import io.millrace.metadata.controller.node.ReportDirectories;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +24,9 @@ import org.slf4j.LoggerFactory;
 /// A new impairment is recorded at once, and so is the stamp of a broker that is about to be
 /// unfenced. The stamps of active brokers change constantly, so they are batched. Every node reads
 /// every record, so the interval between batches grows with the cluster.
+///
+/// The heartbeat of a broker in service never waits here: a client's decision may take longer than
+/// a session.
 final class DirectoryReports {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryReports.class);
   private static final Duration PAUSE_PER_BROKER = Duration.ofMillis(50);
@@ -29,7 +36,12 @@ final class DirectoryReports {
   private static final Duration MIN_PAUSE = Duration.ofMillis(350);
 
   private final Clock clock;
+  private final Tasks tasks;
   private final ControllerRuntime controller;
+
+  /// The brokers whose new impairment a task is proposing.
+  private final Set<Integer> inProgress = ConcurrentHashMap.newKeySet();
+
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -38,43 +50,82 @@ final class DirectoryReports {
   @GuardedBy("lock")
   private Deadline nextRound;
 
-  DirectoryReports(Clock clock, ControllerRuntime controller) {
-    this.clock = clock;
+  DirectoryReports(Host host, ControllerRuntime controller) {
+    this.clock = host.clock();
+    this.tasks = host.tasks();
     this.controller = controller;
     this.nextRound = clock.deadlineIn(Duration.ZERO);
   }
 
-  /// Handles the report in a heartbeat. Does not wait for the commit: later decisions are committed
-  /// after it, and a lost report is repeated by the next heartbeat.
+  /// Handles the report in a heartbeat. Does not wait for the commit: a lost or skipped report is
+  /// repeated by the next heartbeat.
   void take(ReportDirectories.Report report) throws CommandFailedException {
     ClusterImage image = controller.image();
+    int broker = report.brokerId();
     List<DirectoryStatus> news = report.updates(image);
-    boolean isImpairmentNew = image.nodes().storageOf(report.brokerId()).differsInImpairment(news);
-    boolean isFenced = image.broker(report.brokerId()).filter(Broker::fenced).isPresent();
-    boolean isUrgent = isImpairmentNew || isFenced;
-    // Stamps can wait for the next heartbeat, but this one cannot wait for a long decision.
-    if (isUrgent) {
-      lock.lock();
-    } else if (!lock.tryLock()) {
-      return;
-    }
-    try {
-      if (news.isEmpty()) {
-        waiting.remove(report.brokerId());
-      } else {
-        waiting.put(report.brokerId(), report);
-      }
-      if (isUrgent || (clock.isPast(nextRound) && !controller.isDeciding())) {
-        propose();
-      }
-    } finally {
-      lock.unlock();
-    }
+    boolean isImpairmentNew = image.nodes().storageOf(broker).differsInImpairment(news);
     if (isImpairmentNew) {
       LOG.info(
           "Broker {} reports a change of its log directories, and leaders are chosen again: {}",
-          report.brokerId(),
+          broker,
           news.stream().map(each -> each.id() + " " + each.impairment()).toList());
+    }
+    if (image.broker(broker).filter(Broker::fenced).isPresent()) {
+      proposeWith(report); // The decision to unfence it is committed after this.
+    } else if (!isImpairmentNew) {
+      batch(report, !news.isEmpty());
+    } else if (inProgress.add(broker)) {
+      tasks.startDedicated("directories of broker " + broker, () -> proposeImpairment(report));
+    }
+  }
+
+  private void batch(ReportDirectories.Report report, boolean hasNews)
+      throws CommandFailedException {
+    if (!lock.tryLock()) {
+      return;
+    }
+    try {
+      note(report, hasNews);
+      if (!waiting.isEmpty() && clock.isPast(nextRound) && controller.tryPropose(command())) {
+        endRound();
+      }
+    } catch (CommandFailedException e) {
+      endRound(); // The reports may be outdated when this node leads again.
+      throw e;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void proposeImpairment(ReportDirectories.Report report) {
+    try {
+      proposeWith(report);
+    } catch (CommandFailedException e) {
+      LOG.warn(
+          "The log directories of broker {} could not be recorded yet: {}",
+          report.brokerId(),
+          e.getMessage());
+    } finally {
+      inProgress.remove(report.brokerId());
+    }
+  }
+
+  private void proposeWith(ReportDirectories.Report report) throws CommandFailedException {
+    lock.lock();
+    try {
+      note(report, !report.updates(controller.image()).isEmpty());
+      propose();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void note(ReportDirectories.Report report, boolean hasNews) {
+    if (hasNews) {
+      waiting.put(report.brokerId(), report);
+    } else {
+      waiting.remove(report.brokerId());
     }
   }
 
@@ -83,14 +134,24 @@ final class DirectoryReports {
     lock.lock();
     try {
       if (!waiting.isEmpty()) {
-        ReportDirectories command = new ReportDirectories(List.copyOf(waiting.values()));
-        waiting.clear();
-        Duration pause = PAUSE_PER_BROKER.multipliedBy(controller.image().brokers().size());
-        nextRound = clock.deadlineIn(pause.compareTo(MIN_PAUSE) > 0 ? pause : MIN_PAUSE);
+        ReportDirectories command = command();
+        endRound();
         var _ = controller.propose(command);
       }
     } finally {
       lock.unlock();
     }
+  }
+
+  @GuardedBy("lock")
+  private ReportDirectories command() {
+    return new ReportDirectories(List.copyOf(waiting.values()));
+  }
+
+  @GuardedBy("lock")
+  private void endRound() {
+    waiting.clear();
+    Duration pause = PAUSE_PER_BROKER.multipliedBy(controller.image().brokers().size());
+    nextRound = clock.deadlineIn(pause.compareTo(MIN_PAUSE) > 0 ? pause : MIN_PAUSE);
   }
 }

@@ -97,8 +97,17 @@ final class Proposals {
     return leaderEpoch >= 0 && stopped == null;
   }
 
-  boolean isDeciding() {
-    return lock.isLocked();
+  /// Returns false, and does nothing, if the command would have to wait for another decision.
+  boolean tryPropose(UrgentCommand<?> command) throws CommandFailedException {
+    if (!lock.tryLock()) {
+      return false;
+    }
+    try {
+      var _ = decide(command);
+      return true;
+    } finally {
+      lock.unlock();
+    }
   }
 
   <A> Proposal<A> propose(Command<A> command) throws CommandFailedException {

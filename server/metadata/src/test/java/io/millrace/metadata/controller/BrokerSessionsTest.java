@@ -1,5 +1,11 @@
 package io.millrace.metadata.controller;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.millrace.metadata.controller.node.ReportDirectories;
+import io.millrace.metadata.controller.decision.Decision;
+import io.millrace.metadata.Impairment;
+import io.millrace.metadata.DirectoryStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.host.Deadline;
@@ -149,6 +155,50 @@ class BrokerSessionsTest {
           assertThat(sessions.heartbeat(7, epoch, 0, false, false).error())
               .isEqualTo(ErrorCode.STALE_BROKER_EPOCH);
         });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NONE", "NO_PRODUCERS"})
+  void aReportDoesNotWaitForALongDecision(Impairment impairment) {
+    run(
+        (runtime, sessions) -> {
+          long epoch = register(sessions, 2);
+          beat(runtime, sessions, Duration.ofSeconds(1), 2);
+          var status = new DirectoryStatus(new Uuid(9, 2), 1, impairment);
+          var report = new ReportDirectories.Report(2, epoch, List.of(status));
+          isLogStuck = true;
+          host.tasks().start("client", () -> decideSlowly(runtime));
+          host.tasks()
+              .start(
+                  "end of the decision",
+                  () -> {
+                    host.clock().sleep(TIMEOUT.multipliedBy(2));
+                    isLogStuck = false;
+                  });
+
+          for (int i = 0; i < 15; i++) {
+            host.clock().sleep(INTERVAL);
+            long before = host.clock().nanos();
+            sessions.report(report);
+            assertThat(host.clock().nanos() - before).isLessThan(INTERVAL.toNanos());
+            assertThat(beat(runtime, sessions, 2).fenced()).isFalse();
+          }
+
+          assertThat(runtime.image().nodes().storageOf(2).directories()).containsExactly(status);
+        });
+  }
+
+  private void decideSlowly(ControllerRuntime runtime) {
+    try {
+      var _ =
+          runtime.propose(
+              _ -> {
+                awaitLog();
+                return Decision.unchanged(true);
+              });
+    } catch (CommandFailedException e) {
+      throw new AssertionError(e);
+    }
   }
 
   @Test
