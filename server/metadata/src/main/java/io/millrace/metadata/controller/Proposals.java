@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// may depend on them. It also needs the leader lease, so that no other controller can have changed
 /// the state it depends on. For a decision with records, the append detects a lost leadership.
 final class Proposals {
-  /// The maximum number of waiting commands; further ones are refused.
+  /// The maximum number of waiting commands; further ones are refused. There is as much room again
+  /// for [UrgentCommand]s, or clients could stop heartbeats, fencing and changes of the ISR.
   private static final int MAX_QUEUED = 10_000;
 
   private final Host host;
@@ -125,7 +126,7 @@ final class Proposals {
   private <A> Proposal<A> decide(Command<A> command) throws CommandFailedException {
     lock.lock();
     try {
-      checkTakesCommands();
+      checkTakesCommands(command instanceof UrgentCommand ? 2 * MAX_QUEUED : MAX_QUEUED);
       Decision<A> decision =
           command.decide(
               new Situation(speculative, started, host.entropy(), host.clock().wallMs()));
@@ -145,16 +146,16 @@ final class Proposals {
   }
 
   @GuardedBy("lock")
-  private void checkTakesCommands() throws CommandFailedException {
+  private void checkTakesCommands(int maxQueued) throws CommandFailedException {
     if (stopped != null) {
       throw new CommandFailedException(stopped.error(), String.valueOf(stopped.getMessage()));
     }
     if (leaderEpoch < 0) {
       throw notController();
     }
-    if (commands.count() >= MAX_QUEUED) {
+    if (commands.count() >= maxQueued) {
       throw new CommandFailedException(
-          ErrorCode.THROTTLING_QUOTA_EXCEEDED, MAX_QUEUED + " changes are already queued");
+          ErrorCode.THROTTLING_QUOTA_EXCEEDED, maxQueued + " changes are already queued");
     }
   }
 

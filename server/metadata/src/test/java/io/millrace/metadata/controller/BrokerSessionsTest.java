@@ -1,21 +1,20 @@
 package io.millrace.metadata.controller;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.millrace.metadata.controller.node.ReportDirectories;
-import io.millrace.metadata.controller.decision.Decision;
-import io.millrace.metadata.Impairment;
-import io.millrace.metadata.DirectoryStatus;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Deadline;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandFailedException;
+import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.Impairment;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
+import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.node.RegisterBroker;
+import io.millrace.metadata.controller.node.ReportDirectories;
 import io.millrace.metadata.controller.node.UnregisterBroker;
 import io.millrace.metadata.controller.partition.AlterPartition;
 import io.millrace.metadata.controller.partition.PartitionChanges;
@@ -37,6 +36,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Brokers that send heartbeats, pause and die, on simulated time. Node 1 is the controller.
 class BrokerSessionsTest {
@@ -185,6 +186,30 @@ class BrokerSessionsTest {
           }
 
           assertThat(runtime.image().nodes().storageOf(2).directories()).containsExactly(status);
+        });
+  }
+
+  @Test
+  void clientsThatFillTheQueueLeaveRoomForNodes() {
+    run(
+        (runtime, sessions) -> {
+          register(sessions, 2);
+          beat(runtime, sessions, Duration.ofSeconds(1), 2);
+          isLogStuck = true;
+          try {
+            var _ = runtime.propose(Clusters.create(Clusters.topic("t", 1, 1)));
+            for (int i = 1; i < 10_000; i++) {
+              var _ = runtime.propose(_ -> Decision.unchanged(true));
+            }
+            assertThatThrownBy(() -> runtime.submit(_ -> Decision.unchanged(true), Deadline.NEVER))
+                .hasMessage("10000 changes are already queued");
+
+            var _ = runtime.propose(Clusters.fence(runtime.image(), 2));
+          } finally {
+            isLogStuck = false;
+          }
+          host.clock().sleep(INTERVAL);
+          assertThat(isFenced(runtime, 2)).isTrue();
         });
   }
 
