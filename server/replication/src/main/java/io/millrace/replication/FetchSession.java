@@ -3,6 +3,8 @@ package io.millrace.replication;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.host.Host;
+import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.storage.flush.Wakeups;
 import io.millrace.storage.segment.SliceCopies;
@@ -51,10 +53,14 @@ public final class FetchSession {
   /// watermark goes with the records of any partition.
   private static final Duration COMMIT_DELAY = Duration.ofMillis(50);
 
+  /// A fetch gives way to other tasks when its polls have taken this long without a result.
+  private static final Duration TIME_SLICE = Duration.ofMillis(2);
+
   private final int id;
   private final boolean byTopicId;
   private final FetchReader reader;
   private final Clock clock;
+  private final Tasks tasks;
   private final SliceCopies copies;
   private final Function<PartitionKey, Optional<HostedPartition>> partitions;
   private final Function<PartitionKey, ErrorCode> whyMissing;
@@ -120,14 +126,15 @@ public final class FetchSession {
       int id,
       boolean byTopicId,
       FetchReader reader,
-      Clock clock,
+      Host host,
       SliceCopies copies,
       Function<PartitionKey, Optional<HostedPartition>> partitions,
       Function<PartitionKey, ErrorCode> whyMissing) {
     this.id = id;
     this.byTopicId = byTopicId;
     this.reader = reader;
-    this.clock = clock;
+    this.clock = host.clock();
+    this.tasks = host.tasks();
     this.copies = copies;
     this.partitions = partitions;
     this.whyMissing = whyMissing;
@@ -310,12 +317,20 @@ public final class FetchSession {
   public List<FetchedPartition> await(
       FetchLimits limits, Deadline deadline, BooleanSupplier abandoned)
       throws InterruptedException {
+    long busyNanos = 0;
     while (true) {
+      long began = clock.nanos();
       long seen = changeCount();
       boolean isLast = closed || abandoned.getAsBoolean() || clock.isPast(deadline);
       Optional<List<FetchedPartition>> answer = poll(limits, isLast);
       if (answer.isPresent()) {
         return answer.get();
+      }
+      // While records trickle into many partitions, there is news after every poll, and no wait.
+      busyNanos += clock.nanos() - began;
+      if (busyNanos >= TIME_SLICE.toNanos()) {
+        busyNanos = 0;
+        tasks.giveWayAsCostly();
       }
       awaitNews(seen, deadline.earlier(release));
     }

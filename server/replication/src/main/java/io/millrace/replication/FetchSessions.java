@@ -136,13 +136,7 @@ public final class FetchSessions {
 
   private FetchSession newSession(int id, boolean byTopicId, FetchReader reader) {
     return new FetchSession(
-        id,
-        byTopicId,
-        reader,
-        host.clock(),
-        copies,
-        key -> partitions.apply(key, reader),
-        whyMissing);
+        id, byTopicId, reader, host, copies, key -> partitions.apply(key, reader), whyMissing);
   }
 
   /// Creates a session that later fetches can continue, or a temporary one if the cache is full.

@@ -2,6 +2,7 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.host.Clock;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.simulator.SimulatedHost;
@@ -14,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -127,7 +130,7 @@ final class FetchSessionsTest {
             1,
             false,
             FetchReader.CONSUMER,
-            logs.host.clock(),
+            logs.host,
             new SliceCopies(logs.host.clock(), 0),
             _ -> {
               told.add(ends(new PartitionFetch(session[0], other, start)::onChange));
@@ -137,6 +140,55 @@ final class FetchSessionsTest {
     session[0].update(Map.of(PartitionKey.byName("topic", 0), start), List.of());
     session[0].poll(new FetchLimits(IsolationLevel.READ_UNCOMMITTED, 1, 1_000, false));
     assertThat(told).containsExactly(true);
+  }
+
+  /// Virtual threads are not preempted, so as many such fetches as carriers would stop all others.
+  @Test
+  void aFetchThatAlwaysHasNewsAndNeverEnoughGivesWay() {
+    AtomicInteger turns = new AtomicInteger();
+    Tasks counting =
+        new Tasks() {
+          @Override
+          public Task start(String name, Body body) {
+            return logs.host.tasks().start(name, body);
+          }
+
+          @Override
+          public Task startDedicated(String name, Body body) {
+            return start(name, body);
+          }
+
+          @Override
+          public void giveWayAsCostly() {
+            turns.incrementAndGet();
+          }
+        };
+    FetchSession session =
+        new FetchSessions(logs.host.with(counting), MAX, new Partitions(), _ -> ErrorCode.NONE)
+            .create(true, FetchReader.CONSUMER);
+    FetchLimits limits = new FetchLimits(IsolationLevel.READ_UNCOMMITTED, 1, 1_000, false);
+    Clock clock = logs.host.clock();
+    BooleanSupplier slowPollWithNews =
+        () -> {
+          try {
+            clock.sleep(Duration.ofMillis(1));
+          } catch (InterruptedException e) {
+            throw new AssertionError(e);
+          }
+          session.wake();
+          return false;
+        };
+
+    logs.simulation.run(
+        logs.host,
+        "fetch",
+        () ->
+            assertThat(
+                    session.await(
+                        limits, clock.deadlineIn(Duration.ofMillis(100)), slowPollWithNews))
+                .isEmpty());
+
+    assertThat(turns.get()).isBetween(30, 50);
   }
 
   /// Whether another thread completes this task within a short time.
@@ -196,7 +248,7 @@ final class FetchSessionsTest {
               1,
               false,
               FetchReader.CONSUMER,
-              host.clock(),
+              host,
               new SliceCopies(host.clock(), 0),
               _ -> {
                 isReading.release();
