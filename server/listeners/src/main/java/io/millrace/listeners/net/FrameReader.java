@@ -1,6 +1,5 @@
 package io.millrace.listeners.net;
 
-import java.time.Duration;
 import io.millrace.config.Budgets;
 import io.millrace.host.Clock;
 import io.millrace.host.Net;
@@ -9,6 +8,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +39,12 @@ final class FrameReader {
 
   /// A request that takes longer has waited, for example for a disk.
   private static final Duration SLOW_HANDLING = Duration.ofMillis(200);
+
+  /// So many slow requests in a row are no accident, such as a garbage collection. A very slow one
+  /// counts as that many.
+  private static final int SLOW_STREAK = 2;
+
+  private static final Duration VERY_SLOW_HANDLING = Duration.ofSeconds(2);
 
   private final Net.Connection connection;
   private volatile RequestMemory memory;
@@ -71,8 +77,8 @@ final class FrameReader {
   /// When the last frame with a buffer of its own was complete.
   private long filledNanos;
 
-  /// Whether its handling was slow. The next such frame probably goes to the same disk.
-  private boolean wasSlow;
+  /// How many of the last such frames were handled slowly. The next probably goes to the same disk.
+  private int slowCount;
 
   private volatile boolean awaitsMemory;
   private volatile boolean isAborted;
@@ -250,8 +256,16 @@ final class FrameReader {
       owned = null; // first: a buffer that is released twice would serve two requests at once
       RequestMemory from = Objects.requireNonNull(lender);
       lender = null;
-      wasSlow = clock.nanos() - filledNanos > SLOW_HANDLING.toNanos();
+      noteHandled(clock.nanos() - filledNanos);
       from.release(used);
+    }
+  }
+
+  private void noteHandled(long nanos) {
+    if (nanos > VERY_SLOW_HANDLING.toNanos()) {
+      slowCount = SLOW_STREAK;
+    } else {
+      slowCount = nanos > SLOW_HANDLING.toNanos() ? Math.min(slowCount + 1, SLOW_STREAK) : 0;
     }
   }
 
@@ -296,8 +310,7 @@ final class FrameReader {
     arrival.end(); // waiting for memory is not the client's fault
     earlierNanos = owned == null ? 0 : earlierNanos + clock.nanos() - acquiredNanos;
     awaitsMemory = true;
-    ByteBuffer buffer =
-        owned == null ? acquire(bytes) : memory.grow(owned, bytes, () -> isAborted);
+    ByteBuffer buffer = owned == null ? acquire(bytes) : memory.grow(owned, bytes, () -> isAborted);
     awaitsMemory = false;
     if (buffer == null) {
       throw new ClosedChannelException();
@@ -311,7 +324,7 @@ final class FrameReader {
   }
 
   private @Nullable ByteBuffer acquire(int bytes) throws InterruptedException {
-    return wasSlow
+    return slowCount == SLOW_STREAK
         ? memory.acquireForSlow(bytes, () -> isAborted)
         : memory.acquire(bytes, () -> isAborted);
   }

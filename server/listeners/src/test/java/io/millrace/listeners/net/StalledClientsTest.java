@@ -1,8 +1,5 @@
 package io.millrace.listeners.net;
 
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.TreeMap;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.config.ListenerSecurity;
@@ -23,7 +20,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -185,9 +185,9 @@ final class StalledClientsTest {
                 }
               });
     }
-    simulation.runFor(Duration.ofSeconds(35));
+    simulation.runFor(Duration.ofSeconds(60));
     assertThat(memory.heldBytes()).isEqualTo(2 << 20);
-    assertThat(slowWrites.values()).hasSize(producers).allMatch(count -> count >= 3);
+    assertThat(slowWrites.values()).hasSize(producers).allMatch(count -> count >= 4);
 
     send(CLIENTS, 10, Duration.ZERO);
     simulation.runFor(Duration.ofMillis(400));
