@@ -517,6 +517,11 @@ public final class ClientConnection {
     return isIdle ? Optional.of("it was idle") : Optional.empty();
   }
 
+  /// See [ResponseWriter#waitsWithCopies].
+  boolean waitsWithCopies(long now, long stallNanos) {
+    return responses.writer().waitsWithCopies(now, stallNanos);
+  }
+
   /// Whether a request holds some of `memory`, and the client has neither sent nor read for
   /// `stallNanos`.
   boolean isStalledWith(RequestMemory memory, long now, long stallNanos) {

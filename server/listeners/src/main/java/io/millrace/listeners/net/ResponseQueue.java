@@ -118,7 +118,7 @@ final class ResponseQueue {
     }
   }
 
-  /// The writer, for the reading task while no reply is outstanding.
+  /// The writer. The reading task may write with it while no reply is outstanding.
   ResponseWriter writer() {
     return writer;
   }

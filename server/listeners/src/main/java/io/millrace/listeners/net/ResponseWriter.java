@@ -21,7 +21,8 @@ import java.util.List;
 /// Encodes responses and writes them to a connection. Record batches in a log's file go from the
 /// file to the socket. A response is closed after it was sent, or could not be.
 ///
-/// Used by one task at a time, except for [#isStalled], [#restNanos] and [#use].
+/// Used by one task at a time, except for [#isStalled], [#waitsWithCopies], [#restNanos] and
+/// [#use].
 final class ResponseWriter {
   /// The size of the pieces written to the socket. Each piece that the client reads counts as
   /// progress. The size also bounds the off-heap memory into which the JDK copies each piece.
@@ -52,11 +53,15 @@ final class ResponseWriter {
   ///
   /// A consumer prefetches records before it processes the previous ones, and many read nothing
   /// until they are done. Records that wait in their file take no memory, so they may wait for
-  /// `maxIdleNanos`. For encryption they must be copied, into buffers that all connections share.
-  /// They then wait that long only while there are enough of those.
+  /// `maxIdleNanos`.
   boolean isStalled(long now, long stallNanos, long maxIdleNanos) {
-    boolean mayWait = hasRecords && (!socket.copiesFiles() || buffers.hasSpare());
-    return progress.isStalled(now, mayWait ? Math.max(stallNanos, maxIdleNanos) : stallNanos);
+    return progress.isStalled(now, hasRecords ? Math.max(stallNanos, maxIdleNanos) : stallNanos);
+  }
+
+  /// Whether a response has waited for longer than `stallNanos` with buffers that all connections
+  /// share. Records are copied into those for encryption.
+  boolean waitsWithCopies(long now, long stallNanos) {
+    return socket.copiesFiles() && progress.isStalled(now, stallNanos);
   }
 
   /// Takes the memory of later responses from `others`.

@@ -1,6 +1,5 @@
 package io.millrace.listeners.net;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.storage.file.BufferPool;
@@ -29,7 +28,6 @@ final class SendBuffers {
   private final LargeResponses held;
   private final long maxLargeBytes;
   private final AtomicLong owedBytes = new AtomicLong();
-  private final AtomicInteger takenCount = new AtomicInteger();
 
   /// Held by the first of the requests that wait for room.
   private final ReentrantLock line = new ReentrantLock(true);
@@ -116,24 +114,14 @@ final class SendBuffers {
     held.setLimit(Math.min(maxLargeBytes, budgetBytes / 4));
   }
 
-  /// Whether half of the buffers are free. The other half leaves TLS enough of its own, of which a
-  /// connection holds up to two.
-  boolean hasSpare() {
-    return takenCount.get() <= MAX_BUFFERS / 2;
-  }
-
   ByteBuffer take() {
     ByteBuffer pooled = pool.tryTake();
-    ByteBuffer buffer =
-        pooled != null
-            ? pooled
-            : ByteBuffer.allocate(Math.clamp(maxOwedBytes, MIN_HEAP_BYTES, MAX_HEAP_BYTES));
-    takenCount.incrementAndGet();
-    return buffer;
+    return pooled != null
+        ? pooled
+        : ByteBuffer.allocate(Math.clamp(maxOwedBytes, MIN_HEAP_BYTES, MAX_HEAP_BYTES));
   }
 
   void release(ByteBuffer buffer) {
-    takenCount.decrementAndGet();
     if (buffer.isDirect()) {
       pool.giveBack(buffer);
     }

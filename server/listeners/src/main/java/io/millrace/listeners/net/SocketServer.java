@@ -48,6 +48,10 @@ public final class SocketServer {
   /// of a request. With more connections, each is less busy and threads would cost memory.
   private static final int DEDICATED_CONNECTIONS = 32;
 
+  /// So many consumers with TLS may pause beyond the stall timeout. They then hold about half of
+  /// the large buffers for sending and encryption.
+  private static final int MAX_PAUSED_WITH_COPIES = 16;
+
   /// The time that a connection beyond the capacity has for its TLS handshake and first request,
   /// even if others wait for its place.
   private static final Duration MIN_PROBATION = Duration.ofMillis(250);
@@ -510,11 +514,17 @@ public final class SocketServer {
     // Unlike Duration.toNanos, this saturates instead of overflowing.
     long maxIdle = TimeUnit.NANOSECONDS.convert(limits.maxIdle());
     long stall = TimeUnit.NANOSECONDS.convert(limits.stall());
+    int pausedCount = 0;
     for (ClientConnection connection : connections.keySet()) {
       if (connection.isOfNode()) {
         admission.noteNode(connection.remote().host());
       }
       Optional<String> reason = connection.overdue(now, maxIdle, stall);
+      if (reason.isEmpty()
+          && connection.waitsWithCopies(now, stall)
+          && ++pausedCount > MAX_PAUSED_WITH_COPIES) {
+        reason = Optional.of("it does not read its responses, and others need its buffers");
+      }
       if (reason.isPresent()) {
         LOG.info("Closed the connection from {}: {}", connection.remote(), reason.get());
         connection.close();
