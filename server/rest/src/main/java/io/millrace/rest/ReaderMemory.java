@@ -1,6 +1,5 @@
 package io.millrace.rest;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.http.HttpError;
@@ -9,6 +8,7 @@ import io.millrace.http.Limit;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// The heap for large records that the console and HTTP read. A request has room for small ones of
@@ -80,6 +80,7 @@ final class ReaderMemory {
       }
       if (bytes > SMALL_WINDOW_BYTES) {
         int permits = (int) Math.ceilDiv(Math.min(bytes, MAX_WINDOW_BYTES), 1 << 20);
+        release(); // The holders of windows may be waiting for this share.
         acquire(freeWindows, permits);
         heldWindows.addAndGet(permits);
       }

@@ -1,20 +1,20 @@
 package io.millrace.client.fetch;
 
-import org.jspecify.annotations.Nullable;
-import io.millrace.protocol.record.Compression;
-import io.millrace.client.internal.record.RecordAdmission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.Compression;
 import io.millrace.protocol.record.RecordBatchBuilder;
 import io.millrace.protocol.record.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class ChunkReaderTest {
@@ -67,7 +67,7 @@ final class ChunkReaderTest {
     } finally {
       RecordAdmission.CURRENT.remove();
     }
-    assertThat(windows).containsExactly(5L, 5L, 0L);
+    assertThat(windows).containsExactly(2L, 2L, 0L);
   }
 
   /// The rest of the batch cannot be parsed reliably.

@@ -325,7 +325,19 @@ public final class BatchCursor {
   /// An upper bound for the memory outside the heap that a cursor over the records takes, beyond
   /// small buffers. Only zstd has a large window, which it fills with its output.
   public long maxWindowBytes() {
-    return compression() == Compression.ZSTD ? ZstandardBlocks.maxOutputBytes(recordBytes()) : 0;
+    return zstdBounds().windowBytes();
+  }
+
+  /// An upper bound for the decompressed size of zstd, which can expand thirty times more than the
+  /// other codecs. Zero for those.
+  public long maxZstdOutputBytes() {
+    return zstdBounds().outputBytes();
+  }
+
+  private ZstandardBlocks.Bounds zstdBounds() {
+    return compression() == Compression.ZSTD
+        ? ZstandardBlocks.boundsOf(recordBytes())
+        : ZstandardBlocks.Bounds.NONE;
   }
 
   /// The records as stored in the batch, compressed or not.

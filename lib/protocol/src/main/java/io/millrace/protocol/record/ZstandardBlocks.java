@@ -14,11 +14,20 @@ final class ZstandardBlocks {
 
   private ZstandardBlocks() {}
 
-  /// An upper bound for the output. The codec fails where the frames are malformed, and so has no
-  /// output from there on.
-  static long maxOutputBytes(ByteBuffer compressed) {
+  /// Upper bounds for the output, and for the part of it that the codec keeps at a time.
+  record Bounds(long outputBytes, long windowBytes) {
+    static final Bounds NONE = new Bounds(0, 0);
+
+    Bounds {
+      windowBytes = Math.min(windowBytes, outputBytes);
+    }
+  }
+
+  /// The codec fails where the frames are malformed, and so has no output from there on.
+  static Bounds boundsOf(ByteBuffer compressed) {
     ByteBuffer frames = compressed.slice().order(ByteOrder.LITTLE_ENDIAN);
     long output = 0;
+    long window = 0;
     long at = 0;
     while (at + Long.BYTES <= frames.limit()) {
       int magic = frames.getInt((int) at);
@@ -26,9 +35,11 @@ final class ZstandardBlocks {
         at += Long.BYTES + Integer.toUnsignedLong(frames.getInt((int) at + Integer.BYTES));
         continue;
       } else if (magic != MAGIC) {
-        return Long.MAX_VALUE; // The codec may know it as a frame of an earlier version.
+        // The codec may know it as a frame of an earlier version.
+        return new Bounds(Long.MAX_VALUE, Long.MAX_VALUE);
       }
       int descriptor = Byte.toUnsignedInt(frames.get((int) at + Integer.BYTES));
+      window = Math.max(window, windowBytes(descriptor, frames.get((int) at + Integer.BYTES + 1)));
       at += Integer.BYTES + headerBytes(descriptor);
       for (boolean isLast = false; !isLast && at + BLOCK_HEADER_BYTES <= frames.limit(); ) {
         int header =
@@ -43,11 +54,21 @@ final class ZstandardBlocks {
       boolean hasChecksum = (descriptor & 4) != 0;
       at += hasChecksum ? Integer.BYTES : 0;
     }
-    return output;
+    return new Bounds(output, window);
+  }
+
+  /// A frame without a window descriptor is kept whole.
+  private static long windowBytes(int descriptor, byte window) {
+    long base = 1L << (10 + (Byte.toUnsignedInt(window) >> 3));
+    return hasWindow(descriptor) ? base + base / 8 * (window & 7) : Long.MAX_VALUE;
+  }
+
+  private static boolean hasWindow(int descriptor) {
+    return (descriptor & 0x20) == 0;
   }
 
   private static int headerBytes(int descriptor) {
-    boolean hasWindow = (descriptor & 0x20) == 0;
+    boolean hasWindow = hasWindow(descriptor);
     int dictionaryBytes = (1 << (descriptor & 3)) >> 1;
     int sizeFlag = descriptor >> 6;
     int sizeBytes = sizeFlag == 0 && hasWindow ? 0 : 1 << sizeFlag;

@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The codec is the oracle for the bound on its output.
 final class ZstandardBlocksTest {
@@ -28,7 +30,7 @@ final class ZstandardBlocksTest {
         frames.writeBytes(random.nextBoolean() ? SKIPPABLE : new byte[0]);
         frames.writeBytes(frame(content, random));
       }
-      assertThat(ZstandardBlocks.maxOutputBytes(ByteBuffer.wrap(frames.toByteArray())))
+      assertThat(ZstandardBlocks.boundsOf(ByteBuffer.wrap(frames.toByteArray())).outputBytes())
           .as("seed %d", seed)
           .isBetween(size, size + (long) count * BLOCK_BYTES);
     }
@@ -41,9 +43,20 @@ final class ZstandardBlocksTest {
       byte[] frame = frame(new byte[random.nextInt(300)], random);
       frame[random.nextInt(frame.length)] = (byte) random.nextInt();
       byte[] cut = Arrays.copyOf(frame, 1 + random.nextInt(frame.length));
-      assertThat(ZstandardBlocks.maxOutputBytes(ByteBuffer.wrap(cut)))
+      assertThat(ZstandardBlocks.boundsOf(ByteBuffer.wrap(cut)).windowBytes())
           .as("seed %d", seed)
           .isNotNegative();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"17, false, 128", "21, false, 2048", "21, true, 2048", "27, true, 5120"})
+  void theWindowIsTheDeclaredOneOrTheOutput(int windowLog, boolean hasSize, long kibibytes) {
+    try (ZstdCompressCtx codec = new ZstdCompressCtx()) {
+      byte[] frame =
+          codec.setWindowLog(windowLog).setContentSize(hasSize).compress(new byte[5 << 20]);
+      assertThat(ZstandardBlocks.boundsOf(ByteBuffer.wrap(frame)).windowBytes())
+          .isEqualTo(kibibytes << 10);
     }
   }
 

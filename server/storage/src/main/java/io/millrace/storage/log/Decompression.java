@@ -7,13 +7,13 @@ import io.millrace.protocol.record.Compression;
 
 /// Chooses where the records of a batch are read.
 public final class Decompression {
-  private static final int USUAL_WINDOW_BYTES = 4 << 20;
+  private static final int USUAL_OUTPUT_BYTES = 4 << 20;
 
   private Decompression() {}
 
   /// Whether the records belong in [Tasks#hugeComputations].
   public static boolean isHuge(BatchCursor batch) {
-    return batch.maxWindowBytes() > USUAL_WINDOW_BYTES;
+    return batch.maxZstdOutputBytes() > USUAL_OUTPUT_BYTES;
   }
 
   /// Only compressed records can take long, or much memory.
