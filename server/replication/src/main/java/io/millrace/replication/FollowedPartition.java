@@ -553,9 +553,9 @@ public final class FollowedPartition implements HostedPartition {
   }
 
   private boolean isAdmitted(@Nullable RecordData records) {
-    return log.admitsCopies(false)
-        || !(records instanceof RecordData.Buffer(ByteBuffer bytes))
+    return !(records instanceof RecordData.Buffer(ByteBuffer bytes))
         || !bytes.hasRemaining()
+        || (isCopy ? log.admitsMovedRecords() : log.admitsCopies(false))
         || (isEssential(bytes) && log.admitsCopies(true));
   }
 

@@ -160,6 +160,44 @@ final class BalancerTest {
     }
   }
 
+  /// Brokers do not report replicas below 1 MB, so the plan cannot know that they do not fit.
+  @Test
+  void aBrokerStopsCopiesThatWouldCostItRecordsAndTheBalancerGivesThemUp() {
+    try (GrowingCluster test = with("balancer.enable", "false", "log.journal.bytes", "0")) {
+      test.create("small", 40, 3, Map.of());
+      test.run(
+          client -> {
+            for (int i = 0; i < 40; i++) {
+              client
+                  .topic("small")
+                  .send(NewRecord.<String, String>of("key", "v".repeat(200_000)).withPartition(i));
+            }
+          });
+      test.start(4);
+      var disk = test.cluster.node(4).host().disk();
+      long capacity = disk.usedBytes() + 6_000_000;
+      disk.setCapacity(capacity);
+      test.simulation.runFor(A_WHILE);
+
+      test.order(operations -> operations.setMode(3, BrokerMode.DRAINING));
+      long mostUsed = 0;
+      for (int step = 0; step < 1_500; step++) {
+        test.simulation.runFor(Duration.ofMillis(100));
+        mostUsed = Math.max(mostUsed, disk.usedBytes());
+      }
+
+      // The reserve is a tenth of so small a disk.
+      assertThat(mostUsed).isBetween(capacity * 75 / 100, capacity * 88 / 100);
+      var balance = (DescribeBalanceResponse) test.askOnce(operations -> operations.balance(0));
+      assertThat(balance.runningMoves()).isZero();
+      assertThat(balance.toString()).contains("free disk space");
+
+      disk.setCapacity(1L << 40);
+      test.simulation.runUntil(
+          () -> !test.cluster.image().topics().replicaCounts().containsKey(3), Duration.ofMinutes(5));
+    }
+  }
+
   @Test
   void aDrainOutlastsARestartAndKeepsNewTopicsAway() {
     try (GrowingCluster test = with()) {

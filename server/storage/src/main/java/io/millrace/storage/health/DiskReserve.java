@@ -1,5 +1,6 @@
 package io.millrace.storage.health;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
@@ -15,6 +16,9 @@ import org.slf4j.LoggerFactory;
 /// Reserves the last part of a disk, which produced records may not use. This leaves space for the
 /// work that must continue on a nearly full disk: metadata, consumer group offsets, transaction
 /// markers, checkpoints, and the writes needed to delete data.
+///
+/// New copies of logs stop first, at one and three quarters of the reserve. Deleted topics are purged
+/// below one and a half, so a move costs no records and blocks no producer.
 ///
 /// Producers are rejected when less than the reserve is free. Replicated records are rejected when
 /// less than half of it is free, so followers can replicate what the leader has accepted even if
@@ -62,6 +66,9 @@ public final class DiskReserve {
   @GuardedBy("lock")
   private int quietReviewsLeft;
 
+  /// Whether it was logged that moves wait, and they have not been admitted since.
+  private final AtomicBoolean isWaitReported = new AtomicBoolean();
+
   /// The last use, in enum order, that is currently rejected; null if none is.
   private volatile @Nullable Use refused;
 
@@ -70,9 +77,11 @@ public final class DiskReserve {
 
   /// The kinds of appends, in the order in which they are rejected as space runs out.
   public enum Use {
+    /// Records of a log that is being moved here, from another broker or directory.
+    MOVED,
     /// Records of producers.
     PRODUCED,
-    /// Records copied from another replica or directory.
+    /// Records that a replica copies to stay in sync, or to be so again.
     COPIED,
     /// Records of the group and transaction coordinators, written here or replicated.
     ESSENTIAL
@@ -121,13 +130,16 @@ public final class DiskReserve {
   /// Throws an exception if nothing may be appended for this use now.
   public void admit(Use use) throws LogDirectoryFullException {
     if (!admits(use)) {
-      throw refusal();
+      throw use == Use.MOVED ? new LogDirectoryFullException(explanationForMoves()) : refusal();
     }
   }
 
   public boolean admits(Use use) {
     lookIfDue();
     Use lastRefused = refused;
+    if (use == Use.MOVED && lastRefused != null && !isWaitReported.getAndSet(true)) {
+      LOG.warn("{}", explanationForMoves());
+    }
     return lastRefused == null || use.compareTo(lastRefused) > 0;
   }
 
@@ -192,12 +204,14 @@ public final class DiskReserve {
     long reserve = bytes(configured, now.totalBytes());
     // Hysteresis: require a little more than the reserve, or the state would flap.
     long wanted = isReported ? reserve + reserve / 8 : reserve;
-    long left = now.usableBytes() - reserve;
-    spareBytes = left;
-    // Other nodes and programs may write to the same disk, so the remaining space is granted in
-    // parts.
-    allowance.set(Math.max(left / 4, Math.max(reserve / 16, MIN_ALLOWANCE)));
     long free = now.usableBytes();
+    spareBytes = free - reserve;
+    long moveLimit = moveLimit(reserve);
+    Use withSpace = free < moveLimit ? Use.MOVED : null;
+    // Other nodes and programs may write to the same disk, so the space up to the next limit is
+    // granted in parts.
+    long left = free - (withSpace == null ? moveLimit : reserve);
+    allowance.set(Math.max(left / 4, Math.max(reserve / 16, MIN_ALLOWANCE)));
     if (free < reserve / 8) {
       enter(Use.ESSENTIAL);
     } else if (free < reserve / 2) {
@@ -205,12 +219,16 @@ public final class DiskReserve {
     } else if (free < wanted) {
       enter(Use.PRODUCED);
     } else if (quietReviewsLeft == 0) {
-      enter(null);
+      enter(withSpace);
     } else if (isReview) {
       // Only the OS knows whether there is space again, so let appends try.
       quietReviewsLeft--;
-      refused = null;
+      refused = withSpace;
     }
+  }
+
+  private static long moveLimit(long reserve) {
+    return 2 * reserve - reserve / 4;
   }
 
   @GuardedBy("lock")
@@ -219,11 +237,15 @@ public final class DiskReserve {
     state =
         switch (nextRefused) {
           case null -> DirectoryState.HEALTHY;
+          case MOVED -> DirectoryState.HEALTHY;
           case PRODUCED -> DirectoryState.LOW_ON_SPACE;
           case COPIED -> DirectoryState.NEARLY_FULL;
           case ESSENTIAL -> DirectoryState.FULL;
         };
-    boolean isShort = nextRefused != null;
+    if (nextRefused == null) {
+      isWaitReported.set(false);
+    }
+    boolean isShort = state != DirectoryState.HEALTHY;
     if (isShort && !isReported) {
       LOG.error("{}", explanation());
     } else if (!isShort && isReported) {
@@ -234,6 +256,15 @@ public final class DiskReserve {
 
   private LogDirectoryFullException refusal() {
     return new LogDirectoryFullException(explanation());
+  }
+
+  private String explanationForMoves() {
+    Disk.Space known = space;
+    long limit = moveLimit(bytes(configured, known.totalBytes()));
+    return known.usableBytes() >= limit
+        ? explanation()
+        : "Moves to %s wait: it has %s left, and they leave %s for other records (disk.reserve.bytes). Free space there, or move the replicas elsewhere"
+            .formatted(path, megabytes(known.usableBytes()), megabytes(limit));
   }
 
   private String explanation() {

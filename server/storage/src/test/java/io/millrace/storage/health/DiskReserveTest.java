@@ -91,6 +91,30 @@ final class DiskReserveTest {
   }
 
   @Test
+  void movesStopBeforeAnythingIsDeletedOrRefused() {
+    run(
+        () -> {
+          LogDirectory directory = open();
+          PartitionLog log = log(directory, KEPT, false);
+          while (log.admitsMovedRecords()) {
+            produce(log);
+          }
+          assertThat(free()).isBetween(RESERVE * 8 / 5, RESERVE * 7 / 4);
+          DiskReserve reserve = log.home().reserve();
+          assertThat(reserve.missingBytes()).isNegative();
+          assertThat(reserve.state()).isEqualTo(DirectoryState.HEALTHY);
+          assertThatThrownBy(() -> reserve.admit(DiskReserve.Use.MOVED))
+              .hasMessageStartingWith("Moves to /data wait");
+          produce(log);
+
+          host.disk().setCapacity(2 * CAPACITY);
+          host.clock().sleep(Duration.ofSeconds(3));
+          assertThat(log.admitsMovedRecords()).isTrue();
+          directory.close();
+        });
+  }
+
+  @Test
   void producersAreRefusedInTimeAndTheRestGoesOn() {
     run(
         () -> {

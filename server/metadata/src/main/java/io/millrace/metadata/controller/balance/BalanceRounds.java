@@ -62,7 +62,7 @@ final class BalanceRounds {
 
   Result run(boolean wantsReport) throws InterruptedException {
     ClusterImage image = controller.image();
-    watch.observe(image, clock.nanos());
+    watch.observe(image, disks, clock.nanos());
     disks.keySet().retainAll(image.brokers().keySet());
     if (image.brokers().size() < 2 && !wantsReport) {
       return new Result(false, null);

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller.balance;
 
+import io.millrace.metadata.DiskUse;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
@@ -31,13 +32,13 @@ final class BrokerWatch {
 
   private record Seen(long epoch, boolean isActive, long sinceNanos) {}
 
-  void observe(ClusterImage image, long nowNanos) {
+  void observe(ClusterImage image, Map<Integer, DiskUse> disks, long nowNanos) {
     SortedSet<Integer> ids = ids(image);
     seen.keySet().retainAll(ids);
     unableSinceNanos.keySet().retainAll(ids);
     Set<Uuid> impaired = new HashSet<>();
     for (int id : ids) {
-      impaired.addAll(impairedDirectories(image.nodes().storageOf(id)));
+      impaired.addAll(impairedDirectories(image.nodes().storageOf(id), disks.getOrDefault(id, DiskUse.UNKNOWN)));
       long epoch = image.broker(id).map(Broker::epoch).orElse(-1L);
       boolean isActive = image.broker(id).filter(Broker::isActive).isPresent();
       Seen before = seen.get(id);
@@ -56,11 +57,13 @@ final class BrokerWatch {
     impaired.forEach(directory -> impairedSinceNanos.putIfAbsent(directory, nowNanos));
   }
 
-  static Set<Uuid> impairedDirectories(BrokerStorage storage) {
-    return storage.directories().stream()
-        .filter(each -> each.impairment() != Impairment.NONE)
-        .map(DirectoryStatus::id)
-        .collect(Collectors.toSet());
+  /// The directories that take no copies, because their disks are full or hang.
+  static Set<Uuid> impairedDirectories(BrokerStorage storage, DiskUse use) {
+    Stream<Uuid> reported =
+        storage.directories().stream()
+            .filter(each -> each.impairment() != Impairment.NONE)
+            .map(DirectoryStatus::id);
+    return Stream.concat(reported, Headroom.exhausted(use)).collect(Collectors.toSet());
   }
 
   static boolean hasUsableDisk(BrokerStorage storage) {

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller.balance;
 
+import java.util.stream.Stream;
 import io.millrace.metadata.DiskUse;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DirectorySpace;
@@ -51,6 +52,13 @@ final class Headroom {
     this.directories =
         spaces.stream().filter(each -> each.totalBytes() > 0).map(Directory::new).toList();
     this.maxPercent = Math.max(MAX_PERCENT, diskPercent);
+  }
+
+  /// The directories that have too little space for any move. Their brokers stop the copies.
+  static Stream<Uuid> exhausted(DiskUse use) {
+    return use.spaces().stream()
+        .filter(each -> each.totalBytes() > 0 && !new Directory(each).keepsReserve(0))
+        .map(DirectorySpace::directory);
   }
 
   /// Whether one of the disks has room for a replica of this size.

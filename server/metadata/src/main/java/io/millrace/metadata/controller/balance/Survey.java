@@ -104,14 +104,15 @@ final class Survey {
       role = BrokerView.Role.AVAILABLE;
     }
     BrokerStorage storage = image.nodes().storageOf(id);
-    Set<Uuid> impaired = BrokerWatch.impairedDirectories(storage);
+    DiskUse use = disks.getOrDefault(id, DiskUse.UNKNOWN);
+    Set<Uuid> impaired = BrokerWatch.impairedDirectories(storage, use);
     brokers.add(
         new BrokerView(
             id,
             broker.flatMap(Broker::rack).orElse(""),
             role,
             impaired.isEmpty() ? storage.maxPartitions() : 0,
-            disks.getOrDefault(id, DiskUse.UNKNOWN),
+            use,
             broker.filter(Broker::isActive).isEmpty() || !BrokerWatch.hasUsableDisk(storage),
             impaired));
   }

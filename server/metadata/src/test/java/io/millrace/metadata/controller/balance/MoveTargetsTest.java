@@ -99,8 +99,8 @@ final class MoveTargetsTest {
     startMoves();
     fillSecond();
     BrokerWatch watch = new BrokerWatch();
-    watch.observe(image, 0);
-    watch.observe(image, 9);
+    watch.observe(image, Map.of(), 0);
+    watch.observe(image, Map.of(), 9);
     Duration quiet = Duration.ofNanos(10);
     assertThat(watch.isUnableToCopyFor(2, SECOND, quiet, 9)).isFalse();
 
