@@ -330,6 +330,12 @@ public final class SimulatedDisk implements Disk {
     return new Space(budget.usable(), budget.capacity());
   }
 
+  /// All paths share the capacity.
+  @Override
+  public String fileSystemOf(Path path) {
+    return "/";
+  }
+
   @Override
   public Optional<Lock> tryLock(Path path) throws IOException {
     mayYield();

@@ -66,6 +66,11 @@ public interface Disk {
   /// Returns the usable and total size of the file system that holds `path`.
   Space space(Path path) throws IOException;
 
+  /// A name that is the same for all paths on one file system, if that is known.
+  default String fileSystemOf(Path path) throws IOException {
+    return path.toString();
+  }
+
   /// Locks the file `path` for this process, creating it if needed. Returns empty if another
   /// process (or another node in this one) holds the lock.
   Optional<Lock> tryLock(Path path) throws IOException;

@@ -80,6 +80,11 @@ public class ForwardingDisk implements Disk {
   }
 
   @Override
+  public String fileSystemOf(Path path) throws IOException {
+    return target.fileSystemOf(path);
+  }
+
+  @Override
   public Optional<Lock> tryLock(Path path) throws IOException {
     return target.tryLock(path);
   }

@@ -234,6 +234,13 @@ final class JdkDisk implements Disk {
   }
 
   @Override
+  public String fileSystemOf(Path path) throws IOException {
+    return path.getFileSystem().supportedFileAttributeViews().contains("unix")
+        ? "device " + Files.getAttribute(path, "unix:dev")
+        : Files.getFileStore(path).toString();
+  }
+
+  @Override
   public Space space(Path path) throws IOException {
     // One system call each. A FileStore reads the list of all mounts first.
     java.io.File file = path.toFile();

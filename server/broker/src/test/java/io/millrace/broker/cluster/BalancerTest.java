@@ -194,7 +194,8 @@ final class BalancerTest {
 
       disk.setCapacity(1L << 40);
       test.simulation.runUntil(
-          () -> !test.cluster.image().topics().replicaCounts().containsKey(3), Duration.ofMinutes(5));
+          () -> !test.cluster.image().topics().replicaCounts().containsKey(3),
+          Duration.ofMinutes(5));
     }
   }
 

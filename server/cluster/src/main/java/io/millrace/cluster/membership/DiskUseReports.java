@@ -44,17 +44,23 @@ final class DiskUseReports {
     long used = 0;
     List<Map.Entry<DiskUse.Replica, Long>> sizes = new ArrayList<>();
     List<DirectorySpace> spaces = new ArrayList<>();
+    List<String> fileSystems = new ArrayList<>();
     for (LogDirectory directory : directories.online()) {
       DiskReserve reserve = directory.home().reserve();
       Disk.Space space = reserve.space();
+      String fileSystem = reserve.fileSystem();
+      if (!fileSystems.contains(fileSystem)) {
+        fileSystems.add(fileSystem);
+        total += space.totalBytes();
+        used += space.totalBytes() - space.usableBytes();
+      }
       spaces.add(
           new DirectorySpace(
               directory.directoryId(),
               space.totalBytes(),
               space.usableBytes(),
-              reserve.sizeInBytes()));
-      total += space.totalBytes();
-      used += space.totalBytes() - space.usableBytes();
+              reserve.sizeInBytes(),
+              fileSystems.indexOf(fileSystem)));
       for (PartitionLog log : directory.logs()) {
         long size = log.sizeInBytes();
         if (size >= MIN_BYTES) {

@@ -142,6 +142,11 @@ public final class WatchedDisk extends ForwardingDisk {
   }
 
   @Override
+  public String fileSystemOf(Path path) throws IOException {
+    return query(() -> super.fileSystemOf(path));
+  }
+
+  @Override
   public Optional<Lock> tryLock(Path path) throws IOException {
     return query(() -> super.tryLock(path));
   }

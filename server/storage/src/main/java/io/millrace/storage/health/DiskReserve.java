@@ -1,12 +1,12 @@
 package io.millrace.storage.health;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /// work that must continue on a nearly full disk: metadata, consumer group offsets, transaction
 /// markers, checkpoints, and the writes needed to delete data.
 ///
-/// New copies of logs stop first, at one and three quarters of the reserve. Deleted topics are purged
-/// below one and a half, so a move costs no records and blocks no producer.
+/// New copies of logs stop first, at one and three quarters of the reserve. Deleted topics are
+/// purged below one and a half, so a move costs no records and blocks no producer.
 ///
 /// Producers are rejected when less than the reserve is free. Replicated records are rejected when
 /// less than half of it is free, so followers can replicate what the leader has accepted even if
@@ -57,6 +57,9 @@ public final class DiskReserve {
   private volatile Disk.Space space = new Disk.Space(0, 0);
 
   private volatile long spareBytes;
+
+  /// See [Disk#fileSystemOf]. Empty before the first check.
+  private volatile String fileSystem = "";
 
   /// Whether a shortage was logged, and its end has not been logged yet.
   @GuardedBy("lock")
@@ -97,6 +100,11 @@ public final class DiskReserve {
   /// The size and free space of the disk at the last check. Does not touch the disk.
   public Disk.Space space() {
     return space;
+  }
+
+  /// Equal for directories that share their [#space]. Does not touch the disk.
+  public String fileSystem() {
+    return fileSystem;
   }
 
   /// The size of the reserve, as of the last check.
@@ -193,6 +201,9 @@ public final class DiskReserve {
   private void lookLocked(boolean isReview) {
     Disk.Space now;
     try {
+      if (fileSystem.isEmpty()) {
+        fileSystem = disk.fileSystemOf(path);
+      }
       now = disk.space(path);
     } catch (IOException e) {
       // If the disk has failed, the next write detects it.

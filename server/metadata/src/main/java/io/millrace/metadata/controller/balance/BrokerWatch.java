@@ -1,10 +1,10 @@
 package io.millrace.metadata.controller.balance;
 
-import io.millrace.metadata.DiskUse;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.BrokerStorage;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DirectoryStatus;
+import io.millrace.metadata.DiskUse;
 import io.millrace.metadata.Impairment;
 import io.millrace.protocol.Uuid;
 import java.time.Duration;
@@ -38,7 +38,9 @@ final class BrokerWatch {
     unableSinceNanos.keySet().retainAll(ids);
     Set<Uuid> impaired = new HashSet<>();
     for (int id : ids) {
-      impaired.addAll(impairedDirectories(image.nodes().storageOf(id), disks.getOrDefault(id, DiskUse.UNKNOWN)));
+      impaired.addAll(
+          impairedDirectories(
+              image.nodes().storageOf(id), disks.getOrDefault(id, DiskUse.UNKNOWN)));
       long epoch = image.broker(id).map(Broker::epoch).orElse(-1L);
       boolean isActive = image.broker(id).filter(Broker::isActive).isPresent();
       Seen before = seen.get(id);

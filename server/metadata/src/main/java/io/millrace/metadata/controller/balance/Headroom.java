@@ -1,12 +1,16 @@
 package io.millrace.metadata.controller.balance;
 
-import java.util.stream.Stream;
 import io.millrace.metadata.DiskUse;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.DirectorySpace;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The space that moves may still take on each disk of one broker. The rest is for new records: a
 /// broker that reaches its reserve purges deleted topics, and then refuses producers.
@@ -20,15 +24,19 @@ final class Headroom {
   private static final int RESERVES = 2;
 
   /// Empty if the broker has reported nothing.
-  private final List<Directory> directories;
+  private final Collection<FileSystem> disks;
+
+  private final Map<Uuid, FileSystem> byDirectory = new HashMap<>();
 
   private final int maxPercent;
 
-  private static final class Directory {
+  private static final class FileSystem {
+    /// That of its first directory.
     final DirectorySpace space;
+
     long usableBytes;
 
-    Directory(DirectorySpace space) {
+    FileSystem(DirectorySpace space) {
       this.space = space;
       this.usableBytes = space.usableBytes();
     }
@@ -47,29 +55,36 @@ final class Headroom {
         use.spaces().isEmpty()
             ? List.of(
                 new DirectorySpace(
-                    Uuid.ZERO, use.totalBytes(), use.totalBytes() - use.usedBytes(), 0))
+                    Uuid.ZERO, use.totalBytes(), use.totalBytes() - use.usedBytes(), 0, 0))
             : use.spaces();
-    this.directories =
-        spaces.stream().filter(each -> each.totalBytes() > 0).map(Directory::new).toList();
+    Map<Integer, FileSystem> byNumber = new TreeMap<>();
+    for (DirectorySpace each : spaces) {
+      if (each.totalBytes() > 0) {
+        byDirectory.put(
+            each.directory(),
+            byNumber.computeIfAbsent(each.fileSystem(), _ -> new FileSystem(each)));
+      }
+    }
+    this.disks = byNumber.values();
     this.maxPercent = Math.max(MAX_PERCENT, diskPercent);
   }
 
   /// The directories that have too little space for any move. Their brokers stop the copies.
   static Stream<Uuid> exhausted(DiskUse use) {
     return use.spaces().stream()
-        .filter(each -> each.totalBytes() > 0 && !new Directory(each).keepsReserve(0))
+        .filter(each -> each.totalBytes() > 0 && !new FileSystem(each).keepsReserve(0))
         .map(DirectorySpace::directory);
   }
 
   /// Whether one of the disks has room for a replica of this size.
   boolean fits(long bytes) {
-    return directories.isEmpty() || emptiestFor(bytes).isPresent();
+    return disks.isEmpty() || emptiestFor(bytes).isPresent();
   }
 
   /// Whether a replica that is too small to be reported fits. Only the reserve stops it, so a
   /// cluster on disks that other programs have filled can still be drained.
   boolean fitsSmall() {
-    return directories.isEmpty() || directories.stream().anyMatch(each -> each.keepsReserve(0));
+    return disks.isEmpty() || disks.stream().anyMatch(each -> each.keepsReserve(0));
   }
 
   /// Takes the space on the emptiest disk that has room. Returns its directory if there was a
@@ -77,18 +92,18 @@ final class Headroom {
   Optional<Uuid> take(long bytes) {
     Optional<Uuid> chosen = emptiestFor(bytes).map(each -> each.space.directory());
     chosen.ifPresent(directory -> take(directory, bytes));
-    return chosen.filter(_ -> directories.size() > 1);
+    return chosen.filter(_ -> disks.size() > 1);
   }
 
   /// Takes the space for a replica that has its directory already.
   void take(Uuid directory, long bytes) {
-    directories.stream()
-        .filter(each -> directories.size() == 1 || each.space.directory().equals(directory))
+    disks.stream()
+        .filter(each -> disks.size() == 1 || each.equals(byDirectory.get(directory)))
         .forEach(each -> each.usableBytes -= bytes);
   }
 
-  private Optional<Directory> emptiestFor(long bytes) {
-    return directories.stream()
+  private Optional<FileSystem> emptiestFor(long bytes) {
+    return disks.stream()
         .filter(each -> each.keepsReserve(bytes) && each.percentWith(bytes) <= maxPercent)
         .min(Comparator.comparingDouble(each -> each.percentWith(bytes)));
   }

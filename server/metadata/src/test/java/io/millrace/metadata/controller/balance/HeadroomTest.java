@@ -88,7 +88,7 @@ final class HeadroomTest {
     fillSource(60, bytes);
     diskPercent = percent;
 
-    Plan plan = plan(new DirectorySpace(LARGE, 1_000, usable, reserve));
+    Plan plan = plan(new DirectorySpace(LARGE, 1_000, usable, reserve, 0));
 
     assertThat(plan.moves()).as(name).hasSize(moves);
     assertThat(plan.problems().toString().contains("free disk space")).isEqualTo(moves < 60);
@@ -98,7 +98,7 @@ final class HeadroomTest {
   void replicasBeyondTheReportedOnesAreNotTakenForSmall() {
     fillSource(DiskUse.MAX_REPLICAS + 5, 10);
 
-    assertThat(plan(new DirectorySpace(LARGE, 1_000, 50, 10)).moves()).isEmpty();
+    assertThat(plan(new DirectorySpace(LARGE, 1_000, 50, 10, 0)).moves()).isEmpty();
   }
 
   @Test
@@ -108,7 +108,7 @@ final class HeadroomTest {
     onTarget.put(replica(0), 150L);
     cluster.place(new TopicPartition("a", 1), List.of(1), Placement.FREE);
 
-    assertThat(plan(new DirectorySpace(LARGE, 1_000, 850, 10)).moves()).hasSize(2);
+    assertThat(plan(new DirectorySpace(LARGE, 1_000, 850, 10, 0)).moves()).hasSize(2);
   }
 
   @Test
@@ -116,12 +116,27 @@ final class HeadroomTest {
     fillSource(6, 210);
 
     Plan plan =
-        plan(new DirectorySpace(SMALL, 200, 200, 10), new DirectorySpace(LARGE, 1_000, 1_000, 10));
+        plan(
+            new DirectorySpace(SMALL, 200, 200, 10, 1),
+            new DirectorySpace(LARGE, 1_000, 1_000, 10, 0));
 
     assertThat(plan.moves())
         .extracting(Move::directories)
         .hasSize(4)
         .containsOnly(Map.of(1, LARGE));
+  }
+
+  @Test
+  void directoriesOnOneFileSystemShareItsSpace() {
+    fillSource(6, 210);
+    beginMove(0, SMALL);
+
+    Plan plan =
+        plan(
+            new DirectorySpace(LARGE, 1_000, 1_000, 10, 0),
+            new DirectorySpace(SMALL, 1_000, 1_000, 10, 0));
+
+    assertThat(plan.moves()).extracting(Move::directories).hasSize(3).containsOnly(Map.of());
   }
 
   @Test
@@ -131,7 +146,9 @@ final class HeadroomTest {
     impaired = Set.of(SMALL);
 
     Plan plan =
-        plan(new DirectorySpace(SMALL, 200, 5, 10), new DirectorySpace(LARGE, 1_000, 1_000, 10));
+        plan(
+            new DirectorySpace(SMALL, 200, 5, 10, 1),
+            new DirectorySpace(LARGE, 1_000, 1_000, 10, 0));
 
     assertThat(plan.problems().get(0)).singleElement().asString().contains("a disk that is full");
   }
