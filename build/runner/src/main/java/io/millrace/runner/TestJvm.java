@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.platform.engine.FilterResult;
@@ -26,6 +27,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 public final class TestJvm implements TestExecutionListener {
   /// The exit code after a failed test, in case the file of events is lost or replaced.
   static final int TEST_FAILED = 86;
+
+  /// Causes can form a cycle.
+  private static final int MAX_CAUSES = 20;
 
   private final PrintStream events;
 
@@ -109,7 +113,9 @@ public final class TestJvm implements TestExecutionListener {
   /// exceptions are only logged, because threads of clients end with them when a broker is killed.
   private void threadEnded(Thread thread, Throwable failure) {
     String name = "thread '" + thread.getName() + "'";
-    if (failure instanceof AssertionError) {
+    if (Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .anyMatch(AssertionError.class::isInstance)) {
       fail(0, name, stackTrace(failure));
     } else {
       System.err.println("Exception in " + name + " " + stackTrace(failure));

@@ -94,7 +94,7 @@ final class RunnerTest {
   void anAssertionThatFailsInAnotherThreadCounts() throws Exception {
     compile(
         "OneTest",
-        "@Test void starts() throws Exception { Thread.ofVirtual().name('other').start(() -> { assert false : 'no luck'; }).join(); }");
+        "@Test void starts() throws Exception { Thread.ofVirtual().name('other').start(() -> { throw new IllegalStateException(new AssertionError('no luck')); }).join(); }");
     Result result = run("default");
     assertThat(result.exitCode).isEqualTo(1);
     assertThat(result.output).contains("thread 'other'", "no luck", "default FAILED");
