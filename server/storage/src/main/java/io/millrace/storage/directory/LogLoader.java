@@ -147,6 +147,8 @@ final class LogLoader {
           stray.get(),
           partition);
     }
+    // The first flush makes the topic id durable, and that may still be to come.
+    boolean isUnflushed = !isThere || (state != null && state.offsets().end() == 0);
     LogRecovery.Opened opened;
     if (isThere) {
       if (state == null) {
@@ -156,11 +158,26 @@ final class LogLoader {
         home.names().force();
       }
       opened = open(partition, path, config, state, true);
+      if (isUnflushed && !opened.findings().cases().contains(RecoveryCase.CLEAN)) {
+        tryWriteId(path, found);
+      }
     } else {
       opened = create(partition, path, found, config, state);
     }
     long highWatermark = state == null || !isThere ? 0 : state.offsets().highWatermark();
-    return new PartitionLog(home, partition, found, path, config, opened, !isThere, highWatermark);
+    return new PartitionLog(
+        home, partition, found, path, config, opened, isUnflushed, highWatermark);
+  }
+
+  /// A power loss may have emptied the file.
+  private void tryWriteId(Path path, Uuid topicId) throws IOException {
+    try {
+      if (PartitionMetadata.read(disk, path).isEmpty()) {
+        PartitionMetadata.write(disk, path, topicId);
+      }
+    } catch (DiskFullException e) {
+      LOG.debug("no space for the topic id of {}, which the checkpoint has", path, e);
+    }
   }
 
   /// Restores a stray as its partition's directory, replacing an empty log if there is one.

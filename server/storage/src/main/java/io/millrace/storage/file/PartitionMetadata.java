@@ -33,7 +33,7 @@ public final class PartitionMetadata {
 
   public static void force(Disk disk, Path directory) throws IOException {
     Path path = directory.resolve(LogNames.PARTITION_METADATA);
-    try (Disk.File file = disk.open(path, Disk.OpenMode.EXISTING)) {
+    try (Disk.File file = disk.open(path, Disk.OpenMode.CREATE_IF_MISSING)) {
       file.force();
     }
   }

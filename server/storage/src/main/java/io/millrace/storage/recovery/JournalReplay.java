@@ -317,7 +317,7 @@ public final class JournalReplay {
           && !accountedFor.contains(name)
           && (known == null || !known.isExact())
           && disk.isDirectory(directory.resolve(name))
-          && PartitionMetadata.read(disk, directory.resolve(name)).isPresent()) {
+          && (known != null || PartitionMetadata.read(disk, directory.resolve(name)).isPresent())) {
         JournalLoss.OF_END.addTo(disk, directory.resolve(name));
       }
     }

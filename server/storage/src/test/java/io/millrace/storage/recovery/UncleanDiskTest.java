@@ -18,6 +18,7 @@ import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.Durability;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.OffsetRange;
+import io.millrace.storage.file.PartitionMetadata;
 import io.millrace.storage.file.PartlyReadableFile;
 import io.millrace.storage.flush.JournalHead;
 import io.millrace.storage.log.LogDirectoryOptions;
@@ -482,6 +483,46 @@ final class UncleanDiskTest {
     host.disk().breakSector(Fixture.file(FIRST, 0, suffix), 0);
 
     run(() -> checkWhole(Fixture.openLog(LogDirectory.open(host, FIRST, options), dense)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theTopicIdOfALogThatWasEmptyAtARestartOutlastsAPowerLoss(boolean isStopClean) {
+    live(
+        (directory, _) -> {
+          directory.checkpoint();
+          if (isStopClean) {
+            directory.close();
+          }
+        });
+    if (!isStopClean) {
+      cutPower();
+    }
+    live((_, log) -> append(log, BATCHES));
+    cutPower();
+
+    run(() -> assertThat(PartitionMetadata.read(host.disk(), LOG)).contains(Fixture.TOPIC_ID));
+  }
+
+  @Test
+  void aLogWithoutItsTopicIdIsMarkedWhenTheEndOfTheJournalIsLost() {
+    live(
+        (directory, log) -> {
+          append(log, 1);
+          directory.checkpoint();
+          append(log, BATCHES - 1);
+        });
+    cutPower();
+    host.disk().tamper(LOG.resolve("partition.metadata"), Optional.of(new byte[0]));
+    for (Path file : host.disk().files(FIRST)) {
+      if (file.toString().matches(".*journal-\\d")) {
+        for (int block = 0; block < 40; block++) {
+          host.disk().breakSector(file, (long) block * BLOCK);
+        }
+      }
+    }
+
+    live((_, log) -> assertThat(log.damage().cases()).contains(RecoveryCase.JOURNAL_DAMAGED));
   }
 
   @Test
