@@ -5,6 +5,7 @@ import io.millrace.client.record.Receipt;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.Topic;
+import io.millrace.metadata.config.Config;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ProduceRequest;
@@ -16,8 +17,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,6 +36,10 @@ public final class Ledger {
   private final LongSupplier nanos;
   private final List<Entry> entries = new ArrayList<>();
   private final SortedMap<Uuid, TopicLedger> topics = new TreeMap<>();
+
+  /// The settings that a topic without any of its own has had, by the values that were given.
+  private final Map<Map<String, String>, Config> defaults = new LinkedHashMap<>();
+
   private final Set<String> transactedNames = new TreeSet<>();
   private final Excuses excuses = new Excuses();
 
@@ -240,6 +248,7 @@ public final class Ledger {
   /// Notes the settings that are in force now.
   public void applySettings(Metadata site) {
     ClusterImage image = site.image();
+    site.configs(image, "").forEach(config -> defaults.putIfAbsent(config.given(), config));
     for (Topic each : image.topics().all()) {
       if (TopicKind.of(each.name()).isPresent()) {
         boolean isNew = !topics.containsKey(each.id());
@@ -253,6 +262,18 @@ public final class Ledger {
             .forEach(config -> topic.apply(config, each, image.archive()));
       }
     }
+  }
+
+  /// See [SettingsHistory#checkRestored].
+  public void checkRestoredSettings(
+      TopicLedger topic, Map<String, String> restored, long horizonNanos) {
+    topic.settings.checkRestored(
+        topic.name,
+        restored,
+        horizonNanos,
+        (name, value) ->
+            defaults.values().stream()
+                .anyMatch(config -> config.findText(name).equals(Optional.of(value))));
   }
 
   /// Stops following the metadata until [#rewind].

@@ -2,6 +2,7 @@ package io.millrace.scenarios.oracle;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /// The settings that one topic has had of its own.
 public final class SettingsHistory {
@@ -17,16 +18,34 @@ public final class SettingsHistory {
   }
 
   /// Checks that a restore has brought a state from the restored time or later. It may add the old
-  /// cluster's defaults.
-  public void checkRestored(String topic, Map<String, String> restored, long horizonNanos) {
+  /// cluster's defaults, and nothing else: the audits would accept what an added rule deletes.
+  ///
+  /// @param wasDefault tests a setting's name and value
+  void checkRestored(
+      String topic,
+      Map<String, String> restored,
+      long horizonNanos,
+      BiPredicate<String, String> wasDefault) {
     Checks.require(
         untilNanos.entrySet().stream()
             .anyMatch(
                 each ->
                     each.getValue() >= horizonNanos
-                        && restored.entrySet().containsAll(each.getKey().entrySet())),
+                        && addsOnlyDefaults(restored, each.getKey(), wasDefault)),
         () ->
             "topic %s is restored with the settings %s, but had %s"
                 .formatted(topic, restored, untilNanos.keySet()));
+  }
+
+  private static boolean addsOnlyDefaults(
+      Map<String, String> restored,
+      Map<String, String> own,
+      BiPredicate<String, String> wasDefault) {
+    return restored.entrySet().containsAll(own.entrySet())
+        && restored.entrySet().stream()
+            .allMatch(
+                each ->
+                    own.containsKey(each.getKey())
+                        || wasDefault.test(each.getKey(), each.getValue()));
   }
 }

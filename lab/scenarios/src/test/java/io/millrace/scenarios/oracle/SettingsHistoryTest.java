@@ -6,17 +6,34 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class SettingsHistoryTest {
+  private static boolean wasDefault(String name, String value) {
+    return name.equals("default") && value.equals("1");
+  }
+
   @Test
   void aRestoreHasAllSettingsOfAStateThatIsNewEnough() {
     SettingsHistory history = new SettingsHistory();
     history.note(Map.of("a", "1", "b", "1"), 10);
     history.note(Map.of("a", "2", "b", "1"), 20);
 
-    history.checkRestored("t", Map.of("a", "1", "b", "1"), 15);
-    history.checkRestored("t", Map.of("a", "2", "b", "1", "default", "1"), 15);
-    assertThatThrownBy(() -> history.checkRestored("t", Map.of("a", "2"), 15))
+    history.checkRestored("t", Map.of("a", "1", "b", "1"), 15, SettingsHistoryTest::wasDefault);
+    history.checkRestored(
+        "t", Map.of("a", "2", "b", "1", "default", "1"), 15, SettingsHistoryTest::wasDefault);
+    assertThatThrownBy(
+            () -> history.checkRestored("t", Map.of("a", "2"), 15, SettingsHistoryTest::wasDefault))
         .hasMessageContaining("is restored with the settings {a=2}");
-    assertThatThrownBy(() -> history.checkRestored("t", Map.of("a", "1", "b", "1"), 25))
+    assertThatThrownBy(
+            () ->
+                history.checkRestored(
+                    "t", Map.of("a", "1", "b", "1"), 25, SettingsHistoryTest::wasDefault))
         .hasMessageContaining("is restored with the settings");
+    assertThatThrownBy(
+            () ->
+                history.checkRestored(
+                    "t",
+                    Map.of("a", "2", "b", "1", "default", "2"),
+                    15,
+                    SettingsHistoryTest::wasDefault))
+        .hasMessageContaining("default=2");
   }
 }

@@ -199,7 +199,8 @@ final class BackupFeature implements Feature {
       restored
           .topic(topic.id)
           .map(each -> restored.config(ConfigResource.topic(each.name())))
-          .ifPresent(settings -> topic.settings.checkRestored(topic.name, settings, horizonNanos));
+          .ifPresent(
+              settings -> world.ledger().checkRestoredSettings(topic, settings, horizonNanos));
     }
   }
 
