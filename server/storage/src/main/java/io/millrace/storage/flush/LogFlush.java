@@ -62,11 +62,11 @@ public final class LogFlush implements FlushSteps {
   /// When the oldest unflushed append was made.
   private long unflushedSinceNanos;
 
-  /// The offsets of the first and the last transaction marker since all were flushed. Read without
-  /// the lock.
-  private volatile long firstMarker;
+  /// The offsets of the first and the last abort marker since all were flushed. Read without the
+  /// lock.
+  private volatile long firstAbort;
 
-  private volatile long lastMarker;
+  private volatile long lastAbort;
 
   private boolean isOver;
 
@@ -90,7 +90,7 @@ public final class LogFlush implements FlushSteps {
   }
 
   private void beginTerm(Segment active) {
-    lastMarker = -1;
+    lastAbort = -1;
     forced = FlushPoint.atEndOf(active);
     term = new FlushTerm(forced);
     last = new Flush(log, path, term, forced);
@@ -100,20 +100,20 @@ public final class LogFlush implements FlushSteps {
     return term.point();
   }
 
-  /// A transaction marker is flushed in every durability mode. If a power loss took it, the next
-  /// marker of its producer would end this transaction too, perhaps with the opposite outcome.
-  public void noteMarker(long offset) {
-    if (lastMarker < point().offset()) {
-      firstMarker = offset;
+  /// An abort marker is flushed in every durability mode. If a power loss took it, the next commit
+  /// of its producer would make the aborted records visible.
+  public void noteAbort(long offset) {
+    if (lastAbort < point().offset()) {
+      firstAbort = offset;
     }
-    lastMarker = offset;
+    lastAbort = offset;
   }
 
-  /// An offset at or below the first transaction marker that is not flushed; `Long.MAX_VALUE`
-  /// without one.
-  public long unflushedMarker() {
+  /// An offset at or below the first abort marker that is not flushed; `Long.MAX_VALUE` without
+  /// one.
+  public long unflushedAbort() {
     long flushed = point().offset();
-    return lastMarker < flushed ? Long.MAX_VALUE : Math.max(flushed, firstMarker);
+    return lastAbort < flushed ? Long.MAX_VALUE : Math.max(flushed, firstAbort);
   }
 
   /// The number of times the log was truncated.
@@ -160,7 +160,7 @@ public final class LogFlush implements FlushSteps {
     LogConfig.Flushing rules = config.flushing();
     if (rules.durability() == Durability.FSYNC
         || unflushed >= rules.messages()
-        || lastMarker >= last.end.offset()
+        || lastAbort >= last.end.offset()
         || (!awaitsForce && active.sizeInBytes() - last.end.position() > MAX_UNFORCED_BYTES)) {
       send(active, appended);
     } else if (rules.ms() != Long.MAX_VALUE && unflushed > 0 && !isAging) {

@@ -153,8 +153,8 @@ public final class LogState implements LogView {
   }
 
   @Override
-  public long unflushedMarker() {
-    return flush.unflushedMarker();
+  public long unflushedAbort() {
+    return flush.unflushedAbort();
   }
 
   @Override
@@ -296,8 +296,8 @@ public final class LogState implements LogView {
     }
     if (ended.isAborted()) {
       active.transactionIndex().append(ended);
+      flush.noteAbort(BatchHeader.baseOffset(batches, at));
     }
-    flush.noteMarker(BatchHeader.baseOffset(batches, at));
     undecided.noteEnded(ended, committedOffset());
   }
 

@@ -29,9 +29,9 @@ public interface LogView {
   /// How far the log is on stable storage.
   FlushPoint flushPoint();
 
-  /// An offset at or below the first transaction marker that is not on stable storage;
-  /// `Long.MAX_VALUE` without one.
-  long unflushedMarker();
+  /// An offset at or below the first abort marker that is not on stable storage; `Long.MAX_VALUE`
+  /// without one.
+  long unflushedAbort();
 
   /// The high watermark of the replica. Without a replica, it is the offset up to which records are
   /// acknowledged in the topic's durability mode. Retention ends there, and transaction markers

@@ -244,7 +244,7 @@ public final class PartitionLog {
     if (config().flushing().durability() == Durability.FSYNC) {
       return flushedOffset();
     }
-    return hasUnwrittenTail() ? flushedOffset() : Math.min(end, view.unflushedMarker());
+    return hasUnwrittenTail() ? flushedOffset() : Math.min(end, view.unflushedAbort());
   }
 
   private boolean hasUnwrittenTail() {

@@ -309,6 +309,9 @@ public final class LogRecovery {
     boolean lacksUnflushed =
         state != null && hasLostPower() && state.offsets().highWatermark() > state.offsets().end();
     findings.note(lacksUnflushed, RecoveryCase.UNFLUSHED_LOST);
+    if (isCommittedUnflushed && !lacksUnflushed && (state == null || !state.isExact())) {
+      producers.reportOpenAtEnd(collected.states());
+    }
     Findings found = findings.finish(files.setAside());
     List<OffsetRange> lost = new ArrayList<>(found.lost());
     if (lacksUnflushed) {

@@ -139,6 +139,20 @@ final class RecoveredProducers {
     }
   }
 
+  /// Logs the open transactions of a log that may have lost unflushed records without a trace.
+  void reportOpenAtEnd(ProducerStates states) {
+    for (ActiveProducer each : states.active()) {
+      if (each.transactionStartOffset() >= 0) {
+        findings.add(RecoveryCase.MARKER_UNCERTAIN);
+        LOG.warn(
+            "{} has no marker for producer {}'s transaction from offset {} on. If all in-sync replicas lost power just after its commit, it may count as aborted here",
+            directory,
+            each.producerId(),
+            each.transactionStartOffset());
+      }
+    }
+  }
+
   private static boolean tryReplayTo(long offset, ProducerReplay replay, LogFiles files)
       throws IOException {
     try {

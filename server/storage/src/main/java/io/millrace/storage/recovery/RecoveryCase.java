@@ -44,6 +44,12 @@ public enum RecoveryCase {
   /// loss. A follower copies the records again; a leader skips their offsets, and lists them.
   UNFLUSHED_LOST("has lost committed records that were not flushed yet (durability=replicated)"),
 
+  /// In mode `replicated`, a transaction is open at the end of a log that was not closed cleanly.
+  /// It may still be running. Or a power loss has taken its commit marker, which leaves no trace if
+  /// the marker came after the last checkpoint.
+  MARKER_UNCERTAIN(
+      "ends within a transaction, whose commit marker is lost if the machine lost power before it was flushed (durability=replicated)"),
+
   /// Below the flushed point a batch header cannot be read or the file ends: acknowledged records
   /// may be gone. The segment is set aside, and all valid batches of it are copied to a new one.
   DAMAGED_BELOW_FLUSHED("is damaged below its flushed point"),
@@ -136,6 +142,7 @@ public enum RecoveryCase {
           TORN_TAIL,
           ZERO_TAIL,
           UNFLUSHED_LOST,
+          MARKER_UNCERTAIN,
           SEALED_SEGMENT_LONGER,
           INDEX_REBUILT,
           SNAPSHOT_REBUILT,

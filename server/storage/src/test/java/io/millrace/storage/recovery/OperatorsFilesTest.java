@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -177,6 +178,28 @@ final class OperatorsFilesTest {
     }
     assertThat(isDamaged(copy)).isTrue();
     assertThat(isDamaged(data)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCommitMarkerThatAPowerLossMayHaveTakenIsNamed(boolean isLost) throws IOException {
+    LogConfig cached = ConfigBuilder.from(Fixture.CONFIG).durability(Durability.REPLICATED).build();
+    try (LogDirectory directory = Fixture.open(data)) {
+      PartitionLog log = Fixture.openLog(directory, cached);
+      Fixture.appendInTransaction(log, 7, 0, 0, 3);
+      if (!isLost) {
+        Fixture.end(log, 7, 0, true);
+      }
+      directory.checkpoint();
+      Fixture.copy(data, copy);
+    }
+    for (Path path : List.of(data, copy)) {
+      try (LogDirectory directory = Fixture.open(path)) {
+        Set<RecoveryCase> cases = Fixture.openLog(directory, cached).damage().cases();
+        assertThat(cases.contains(RecoveryCase.MARKER_UNCERTAIN))
+            .isEqualTo(isLost && path.equals(copy));
+      }
+    }
   }
 
   @ParameterizedTest

@@ -547,16 +547,15 @@ final class UncleanDiskTest {
             assertThat(log.damage().lostOffsets().getLast().to()).isGreaterThanOrEqualTo(BATCHES));
   }
 
-  /// The next marker of the producer would decide this transaction again.
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aMarkerThatCountsAsStoredOutlastsAPowerLossInEveryMode(boolean isCommit) {
+  /// The next commit of the producer would make the aborted record visible.
+  @Test
+  void anAbortThatCountsAsStoredOutlastsAPowerLossInEveryMode() {
     run(
         () -> {
           PartitionLog log = Fixture.openLog(LogDirectory.open(host, FIRST, options), REPLICATED);
           Fixture.appendInTransaction(log, 7, 0, 0, 1);
           log.flush();
-          ByteBuffer marker = new EndMarker(7, (short) 0, 0, isCommit).toBatch(1);
+          ByteBuffer marker = new EndMarker(7, (short) 0, 0, false).toBatch(1);
           log.append(marker.putLong(0, 1), 0, AppendOrigin.REPLICATION);
           while (log.storedOffset() < 2) {
             host.clock().sleep(Duration.ofNanos(1000));
