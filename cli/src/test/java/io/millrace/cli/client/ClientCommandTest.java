@@ -123,6 +123,9 @@ final class ClientCommandTest {
             assertThat(good(new Copy(), "open", "copied")).isEqualTo("copied 1 records\n");
           });
     }
+    while (good(new Consume(), "open").equals("1\n")) {
+      Thread.onSpinWait(); // The markers follow the response to the commit.
+    }
     assertThat(good(new Consume(), "open", "-g", "readers")).isEqualTo("2\n");
   }
 
