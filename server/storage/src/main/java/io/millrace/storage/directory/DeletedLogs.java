@@ -95,6 +95,10 @@ public final class DeletedLogs {
     CheckpointedLog known = home.checkpoints().state(partition);
     CheckpointedLog state = open != null ? open.close() : known == null ? null : known.inexact();
     Path path = directory.resolve(partition.toString());
+    if (state != null && state.offsets().end() == 0) {
+      // No flush has made its segment's name durable, and a log without one counts as damaged.
+      disk.forceDirectory(path);
+    }
     if (state == null) {
       disk.delete(path.resolve(DirectoryCheckpoint.FILE));
     } else if (hidesRecords(state)) {

@@ -13,6 +13,7 @@ import io.millrace.simulator.Simulation;
 import io.millrace.storage.ConfigBuilder;
 import io.millrace.storage.FaultyDisk;
 import io.millrace.storage.Fixture;
+import io.millrace.storage.directory.DeletedLogs;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.Durability;
@@ -523,6 +524,23 @@ final class UncleanDiskTest {
     }
 
     live((_, log) -> assertThat(log.damage().cases()).contains(RecoveryCase.JOURNAL_DAMAGED));
+  }
+
+  @Test
+  void anEmptyLogInTheTrashOutlastsAPowerLoss() {
+    live(
+        (directory, log) -> {
+          directory.trashLog(log.partition(), log.topicId());
+          directory.checkpoint();
+        });
+    cutPower();
+
+    var key = new DeletedLogs.Key(Fixture.TOPIC_ID, Fixture.PARTITION.partition());
+    run(
+        () ->
+            assertThat(LogDirectory.open(host, FIRST, options).deletedLogs().inspect(key))
+                .map(DeletedLogs.Intact::endOffset)
+                .contains(0L));
   }
 
   @Test
