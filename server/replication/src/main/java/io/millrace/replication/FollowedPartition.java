@@ -553,10 +553,13 @@ public final class FollowedPartition implements HostedPartition {
   }
 
   private boolean isAdmitted(@Nullable RecordData records) {
-    return !(records instanceof RecordData.Buffer(ByteBuffer bytes))
-        || !bytes.hasRemaining()
-        || (isCopy ? log.admitsMovedRecords() : log.admitsCopies(false))
-        || (isEssential(bytes) && log.admitsCopies(true));
+    if (!(records instanceof RecordData.Buffer(ByteBuffer bytes)) || !bytes.hasRemaining()) {
+      return true;
+    }
+    // No commit waits for a new copy, so none of its records are essential.
+    return isCopy
+        ? log.admitsMovedRecords()
+        : log.admitsCopies(false) || (isEssential(bytes) && log.admitsCopies(true));
   }
 
   /// Whether records are replicated even if the disk is short of space: those of the group and
