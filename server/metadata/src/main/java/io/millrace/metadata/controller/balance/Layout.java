@@ -266,7 +266,7 @@ final class Layout {
     slot.replicas.set(slot.replicas.indexOf(from), to);
     add(from, slot, -1);
     add(to, slot, 1);
-    if (!slot.isSmall) {
+    if (!slot.isSmall || !to.view.impaired().isEmpty()) {
       to.headroom.take(slot.bytes).ifPresent(directory -> slot.place(to, directory));
     }
     note(slot, goal);

@@ -105,16 +105,17 @@ final class Survey {
     }
     BrokerStorage storage = image.nodes().storageOf(id);
     DiskUse use = disks.getOrDefault(id, DiskUse.UNKNOWN);
-    Set<Uuid> impaired = BrokerWatch.impairedDirectories(storage, use);
+    // A disk that only lacks space for moves leaves the broker's other disks usable.
+    boolean isHealthy = BrokerWatch.impairedDirectories(storage, DiskUse.UNKNOWN).isEmpty();
     brokers.add(
         new BrokerView(
             id,
             broker.flatMap(Broker::rack).orElse(""),
             role,
-            impaired.isEmpty() ? storage.maxPartitions() : 0,
+            isHealthy ? storage.maxPartitions() : 0,
             use,
             broker.filter(Broker::isActive).isEmpty() || !BrokerWatch.hasUsableDisk(storage),
-            impaired));
+            BrokerWatch.impairedDirectories(storage, use)));
   }
 
   private void add(String topic, int index, Partition partition) {

@@ -140,6 +140,22 @@ final class HeadroomTest {
   }
 
   @Test
+  void smallReplicasAvoidADiskThatTakesNoMoves() {
+    fillSource(3, 0);
+    impaired = Set.of(SMALL);
+
+    Plan plan =
+        plan(
+            new DirectorySpace(SMALL, 200, 19, 10, 1),
+            new DirectorySpace(LARGE, 1_000, 1_000, 10, 0));
+
+    assertThat(plan.moves())
+        .extracting(Move::directories)
+        .hasSize(3)
+        .containsOnly(Map.of(1, LARGE));
+  }
+
+  @Test
   void aMoveToTheOneFullDiskOfABrokerIsNamed() {
     fillSource(1, 210);
     beginMove(0, SMALL);
