@@ -5,9 +5,11 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.platform.engine.FilterResult;
@@ -28,15 +30,15 @@ public final class TestJvm implements TestExecutionListener {
   /// The exit code after a failed test, in case the file of events is lost or replaced.
   static final int TEST_FAILED = 86;
 
-  /// Causes can form a cycle.
-  private static final int MAX_CAUSES = 20;
-
   private final PrintStream events;
 
   /// Some tests replace `System.out` for a while.
   private final PrintStream log = System.out;
 
   private final Map<String, Long> starts = new ConcurrentHashMap<>();
+
+  /// The ids of the factories and containers that have made a test.
+  private final Set<String> parents = ConcurrentHashMap.newKeySet();
 
   private volatile int verdict;
 
@@ -78,6 +80,11 @@ public final class TestJvm implements TestExecutionListener {
   }
 
   @Override
+  public void dynamicTestRegistered(TestIdentifier test) {
+    test.getParentId().ifPresent(parents::add);
+  }
+
+  @Override
   public void executionStarted(TestIdentifier test) {
     starts.put(test.getUniqueId(), System.nanoTime());
     if (test.isTest()) {
@@ -100,6 +107,9 @@ public final class TestJvm implements TestExecutionListener {
           write(TestEvent.Kind.PASSED, millis, name(test));
         } else if (test.getSource().orElse(null) instanceof ClassSource) {
           write(TestEvent.Kind.CLASS, millis, name(test));
+        } else if (test.getSource().orElse(null) instanceof MethodSource
+            && !parents.contains(test.getUniqueId())) {
+          fail(millis, name(test), "It has made no tests");
         }
       }
       case ABORTED ->
@@ -113,13 +123,20 @@ public final class TestJvm implements TestExecutionListener {
   /// exceptions are only logged, because threads of clients end with them when a broker is killed.
   private void threadEnded(Thread thread, Throwable failure) {
     String name = "thread '" + thread.getName() + "'";
-    if (Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-        .limit(MAX_CAUSES)
-        .anyMatch(AssertionError.class::isInstance)) {
+    if (hasAssertion(failure, Collections.newSetFromMap(new IdentityHashMap<>()))) {
       fail(0, name, stackTrace(failure));
     } else {
       System.err.println("Exception in " + name + " " + stackTrace(failure));
     }
+  }
+
+  /// @param seen needed because causes can form a cycle
+  private static boolean hasAssertion(Throwable failure, Set<Throwable> seen) {
+    return failure instanceof AssertionError
+        || (seen.add(failure)
+            && Stream.concat(
+                    Stream.ofNullable(failure.getCause()), Stream.of(failure.getSuppressed()))
+                .anyMatch(each -> hasAssertion(each, seen)));
   }
 
   private void fail(long millis, String name, String stackTrace) {

@@ -101,6 +101,17 @@ final class RunnerTest {
   }
 
   @Test
+  void aSuppressedAssertionAndAFactoryWithoutTestsCount() throws Exception {
+    compile(
+        "OneTest",
+        "@Test void starts() throws Exception { Thread.ofVirtual().name('other').start(() -> { var e = new IllegalStateException(); e.addSuppressed(new AssertionError('no luck')); throw e; }).join(); }"
+            + " @TestFactory java.util.List<DynamicTest> none() { return java.util.List.of(); }"
+            + " @TestFactory DynamicTest one() { return DynamicTest.dynamicTest('made', () -> {}); }");
+    assertThat(run("default").output)
+        .contains("thread 'other'", "OneTest#none", "It has made no tests", "4 tests, 2 failed");
+  }
+
+  @Test
   void aTestClassWithAnotherNameIsRefused() throws Exception {
     compile("OneTest", "@Test void good() {}");
     compile("TwoTests", "\n@Test void good() {}");
