@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.millrace.storage.file.OffsetRange;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -192,7 +193,14 @@ final class ExcusesTest {
           List.of(
               new Case(
                   "topic", LOST, (history, hasBug) -> restorePartly(history, hasBug ? 0 : 1, true)),
-              new Case("topic", LOST, (history, hasBug) -> restorePartly(history, 1, !hasBug)));
+              new Case("topic", LOST, (history, hasBug) -> restorePartly(history, 1, !hasBug)),
+              new Case(
+                  "topic",
+                  LOST,
+                  (history, hasBug) -> {
+                    history.topic.partition(0).uploads.note(-1, new OffsetRange(0, hasBug ? 2 : 1));
+                    restorePartly(history, 1, true);
+                  }));
       case COMPACTED_BEFORE_RESTORE ->
           List.of(
               new Case(

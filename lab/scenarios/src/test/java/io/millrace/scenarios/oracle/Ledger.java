@@ -241,6 +241,7 @@ public final class Ledger {
         topic.mayBePurged = true;
         topic.wasPurgedUnasked = true;
       }
+      topic.noteUploads(image.archive(), nanos());
     }
     applySettings(site);
   }

@@ -41,8 +41,9 @@ public record RestoreNotes(List<String> lines, Ranges restored) {
       long end = range.to();
       // Without its backup, a topic that is not tiered also loses what was uploaded before.
       long start = topic.partition(entry.partition).wasTieredBySetting ? 0 : range.from();
-      if (entry.offset < start
-          || entry.offset >= end
+      boolean isOutside = entry.offset < start || entry.offset >= end;
+      if ((isOutside
+              && !topic.partition(entry.partition).uploads.hasKept(entry.offset, horizonNanos))
           || (entry.isTransactional && topic.markerSpan(entry).to() > end)) {
         return Optional.of(Excuse.NOT_UPLOADED);
       }

@@ -7,6 +7,7 @@ import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.TopicKeys;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.record.RecordBatches;
+import io.millrace.storage.file.OffsetRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -93,6 +94,8 @@ public final class TopicLedger {
 
     /// Those two offsets from before each rewind, after which other records may get the offsets.
     private final List<Cut> earlierCuts = new ArrayList<>();
+
+    final UploadHistory uploads = new UploadHistory();
 
     boolean wasTieredBySetting;
 
@@ -182,6 +185,15 @@ public final class TopicLedger {
       applyTiering(
           index, config.get(TopicKeys.REMOTE_STORAGE_ENABLE), archive.isTiered(), archive.end());
     }
+  }
+
+  /// Notes what is in the store now, even of a topic in the trash.
+  void noteUploads(Archive catalog, long nanos) {
+    partitions.forEach(
+        (index, partition) -> {
+          PartitionArchive archive = catalog.of(id, index);
+          partition.uploads.note(nanos, new OffsetRange(archive.start(), archive.end()));
+        });
   }
 
   void apply(Config config) {
