@@ -48,6 +48,14 @@ class FullDiskClusterTest {
       assertThat(leads(node, "a")).as("handed to replicas with room").isFalse();
       assertThat(leads(node, "b")).isFalse();
       assertThat(cluster.isWhole()).isFalse();
+      ClusterAdmin twice =
+          new ClusterAdmin(
+              client, cluster.addresses(), new ClusterHistory(simulation, TOPICS, 4), 3, 2);
+      create(simulation, twice, "d");
+      simulation.runUntil(() -> cluster.image().topic("d").isPresent(), LIMIT);
+      assertThat(cluster.image().topic("d").orElseThrow().partitions().values())
+          .as("placed on the brokers with room")
+          .noneMatch(each -> each.isOn(1));
 
       disk.setCapacity(1L << 40);
       create(simulation, admin, "c");

@@ -135,7 +135,7 @@ public final class TopicChange {
     ClusterImage image = situation.image();
     int factor =
         topic.partitionCount() == 0 ? wanted.replicationFactor() : topic.replicationFactor();
-    ReplicaPlacer placer = new ReplicaPlacer(image.brokers().values());
+    ReplicaPlacer placer = new ReplicaPlacer(image);
     Refusal.unlessDone(placer.check(factor));
     List<List<Integer>> replicas = placer.place(more, factor, situation.entropy());
     Refusal.unlessDone(new ReplicaLimits(image).take(topic.name(), replicas));

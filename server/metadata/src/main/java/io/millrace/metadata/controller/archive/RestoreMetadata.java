@@ -135,7 +135,7 @@ public record RestoreMetadata(int brokerId, long brokerEpoch, List<MetadataRecor
                         : Stream.empty())
             .toList();
     int factor = wanted.getFirst().replicas().size();
-    ReplicaPlacer placer = new ReplicaPlacer(image.brokers().values());
+    ReplicaPlacer placer = new ReplicaPlacer(image);
     Outcome outcome = placer.check(factor);
     if (!outcome.isDone()) {
       return outcome;

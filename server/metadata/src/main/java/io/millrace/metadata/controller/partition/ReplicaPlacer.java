@@ -2,6 +2,9 @@ package io.millrace.metadata.controller.partition;
 
 import io.millrace.host.Entropy;
 import io.millrace.metadata.Broker;
+import io.millrace.metadata.BrokerStorage;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Impairment;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.protocol.BrokerMode;
 import io.millrace.protocol.message.ErrorCode;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Chooses brokers for the replicas of new partitions.
 ///
@@ -20,22 +24,37 @@ import java.util.function.Predicate;
 /// so that leaders spread evenly over brokers and racks. The other replicas follow along the ring,
 /// first on racks that the partition does not use yet, then on any broker. Each time the leaders
 /// have gone round the ring, the search for followers begins one step later, so that partitions
-/// with the same leader have different followers. Brokers that are fenced or in maintenance get
-/// replicas only if there are too few others. Draining brokers get none.
+/// with the same leader have different followers. Brokers that are fenced, in maintenance, or whose
+/// disks are all full or hang get replicas only if there are too few others. Draining brokers get
+/// none.
 public final class ReplicaPlacer {
   private final List<Broker> ring;
   private final List<Broker> reserve;
   private final int draining;
 
-  public ReplicaPlacer(Collection<Broker> brokers) {
+  public ReplicaPlacer(ClusterImage image) {
+    this(image.brokers().values(), broker -> hasOnlyBadDisks(broker, image));
+  }
+
+  ReplicaPlacer(Collection<Broker> brokers, Predicate<Broker> hasOnlyBadDisks) {
     List<Broker> staying = brokers.stream().filter(each -> !each.mode().isLeaving()).toList();
-    boolean hasNormal =
-        staying.stream().anyMatch(each -> each.isActive() && each.mode() == BrokerMode.NORMAL);
+    Predicate<Broker> isActive = Broker::isActive;
+    Predicate<Broker> isWritable = isActive.and(hasOnlyBadDisks.negate());
+    Predicate<Broker> isNormal = each -> each.mode() == BrokerMode.NORMAL;
     Predicate<Broker> isPreferred =
-        each -> each.isActive() && (each.mode() == BrokerMode.NORMAL || !hasNormal);
+        Stream.of(isWritable.and(isNormal), isWritable, isActive.and(isNormal))
+            .filter(each -> staying.stream().anyMatch(each))
+            .findFirst()
+            .orElse(isActive);
     ring = interleaveRacks(staying.stream().filter(isPreferred).toList());
     reserve = interleaveRacks(staying.stream().filter(isPreferred.negate()).toList());
     draining = brokers.size() - staying.size();
+  }
+
+  private static boolean hasOnlyBadDisks(Broker broker, ClusterImage image) {
+    BrokerStorage storage = image.nodes().storageOf(broker.id());
+    return !broker.logDirs().isEmpty()
+        && broker.logDirs().stream().allMatch(each -> storage.impairment(each) != Impairment.NONE);
   }
 
   /// Succeeds if there are enough brokers for this replication factor.

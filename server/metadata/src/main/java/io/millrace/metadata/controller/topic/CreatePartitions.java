@@ -60,7 +60,7 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
     Addition(Situation situation) {
       this.situation = situation;
       this.image = situation.image();
-      this.placer = new ReplicaPlacer(image.brokers().values());
+      this.placer = new ReplicaPlacer(image);
       this.directories = new DirectoryPlacer(image);
       this.limits = new ReplicaLimits(image);
     }

@@ -101,7 +101,7 @@ public record CreateTopics(List<NewTopic> topics, boolean validateOnly)
       this.situation = situation;
       this.image = situation.image();
       this.broker = situation.brokerSettings();
-      this.placer = new ReplicaPlacer(image.brokers().values());
+      this.placer = new ReplicaPlacer(image);
       this.directories = new DirectoryPlacer(image);
       this.limits = new ReplicaLimits(image);
     }

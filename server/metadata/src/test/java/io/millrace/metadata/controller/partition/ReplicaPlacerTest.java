@@ -29,8 +29,7 @@ class ReplicaPlacerTest {
       }
       int replicas = random.nextInt(1, brokerCount + 1);
       int partitions = random.nextInt(1, 50);
-      List<List<Integer>> placed =
-          new ReplicaPlacer(image.brokers().values()).place(partitions, replicas, entropy);
+      List<List<Integer>> placed = new ReplicaPlacer(image).place(partitions, replicas, entropy);
 
       assertThat(placed).as("seed %d", seed).hasSize(partitions);
       TreeMap<Integer, Integer> leaders = new TreeMap<>();
@@ -51,13 +50,28 @@ class ReplicaPlacerTest {
   }
 
   @Test
+  void aBrokerWithOnlyBadDisksGetsReplicasOnlyIfItMust() {
+    ClusterImage image = ClusterImage.EMPTY;
+    Entropy entropy = new SeededEntropy(3);
+    for (int id = 0; id < 3; id++) {
+      image = Clusters.after(image, entropy, Clusters.broker(id, ""));
+    }
+    ReplicaPlacer placer = new ReplicaPlacer(image.brokers().values(), each -> each.id() == 1);
+
+    assertThat(placer.place(6, 2, entropy)).allSatisfy(each -> assertThat(each).containsOnly(0, 2));
+    assertThat(placer.place(6, 3, entropy)).allSatisfy(each -> assertThat(each).endsWith(1));
+    assertThat(new ReplicaPlacer(image.brokers().values(), _ -> true).place(3, 1, entropy))
+        .containsOnly(List.of(0), List.of(1), List.of(2));
+  }
+
+  @Test
   void partitionsOfOneLeaderHaveDifferentFollowers() {
     ClusterImage image = ClusterImage.EMPTY;
     Entropy entropy = new SeededEntropy(3);
     for (int id = 0; id < 4; id++) {
       image = Clusters.after(image, entropy, Clusters.broker(id, ""));
     }
-    List<List<Integer>> placed = new ReplicaPlacer(image.brokers().values()).place(12, 2, entropy);
+    List<List<Integer>> placed = new ReplicaPlacer(image).place(12, 2, entropy);
     assertThat(new HashSet<>(placed)).hasSize(12);
   }
 
@@ -78,8 +92,7 @@ class ReplicaPlacerTest {
       int rounds = random.nextInt(1, 6);
       int rest = random.nextInt(brokerCount);
       List<List<Integer>> placed =
-          new ReplicaPlacer(image.brokers().values())
-              .place(rounds * brokerCount + rest, replicas, entropy);
+          new ReplicaPlacer(image).place(rounds * brokerCount + rest, replicas, entropy);
       TreeMap<Integer, Integer> held = new TreeMap<>();
       TreeMap<Integer, Integer> led = new TreeMap<>();
       for (List<Integer> each : placed) {
