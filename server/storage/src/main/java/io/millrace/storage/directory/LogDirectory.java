@@ -131,7 +131,8 @@ public final class LogDirectory implements Closeable {
         new DirectoryHealth(
             path,
             failure,
-            new DiskReserve(disk, path, options.space().reserveBytes()),
+            new DiskReserve(
+                disk, path, options.space().reserveBytes(), options.budgets().writtenBytes()),
             new DamageReports(host.clock()));
     this.home =
         new LogHome(

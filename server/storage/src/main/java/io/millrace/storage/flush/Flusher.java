@@ -9,6 +9,7 @@ import io.millrace.storage.file.WriteBuffers;
 import io.millrace.storage.health.DirectoryFailure;
 import io.millrace.storage.health.DirectoryHealth;
 import io.millrace.storage.health.DirectoryWork;
+import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.segment.WriteBehind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,6 +53,7 @@ public final class Flusher {
   private final DurableNames names;
   private final Clock clock;
   private final DirectoryFailure failure;
+  private final DiskReserve reserve;
   private final Optional<Journal> journal;
   private final @Nullable JournalRecycling recycling;
   private final @Nullable WriteBehind writeBehind;
@@ -76,6 +78,7 @@ public final class Flusher {
     this.names = names;
     this.clock = host.clock();
     this.failure = health.failure();
+    this.reserve = health.reserve();
     this.journal = journal;
     this.queue = new FlushQueue(() -> journal.orElseThrow().newFrame());
     this.forcer =
@@ -163,7 +166,7 @@ public final class Flusher {
   private boolean tryWrite(Round round) {
     try {
       if (!failure.hasHappened() && Objects.requireNonNull(recycling).tryEnsureSpace()) {
-        journal.orElseThrow().write(round);
+        reserve.noteAppended(journal.orElseThrow().write(round));
         if (isJournalFull) {
           isJournalFull = false;
           LOG.info("The journal in {} has space again", journalDirectory());

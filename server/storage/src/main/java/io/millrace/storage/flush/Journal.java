@@ -197,6 +197,11 @@ public final class Journal {
     return JournalFrame.maxEntryBytes(frameBytes);
   }
 
+  /// The size up to which each file grows.
+  int fileBytes() {
+    return fileBytes;
+  }
+
   JournalFrame newFrame() {
     return new JournalFrame(frameBytes, blockBytes);
   }
@@ -351,7 +356,9 @@ public final class Journal {
 
   /// Makes a round durable, except for the flushes that it marks as dropped. Throws a
   /// [DiskFullException], leaving the journal unchanged, if it must grow and cannot.
-  void write(Round round) throws IOException {
+  ///
+  /// @return the bytes by which the journal has grown
+  long write(Round round) throws IOException {
     lock.lock();
     try {
       // Under the lock, so that no entry follows its own invalidation.
@@ -361,11 +368,12 @@ public final class Journal {
         dropped += flush.isDropped ? 1 : 0;
       }
       if (dropped == round.flushes.size()) {
-        return;
+        return 0;
       } else if (dropped > 0) {
         round.frame.removeDropped();
       }
       var _ = open();
+      long sizeBefore = halves.get(current).size;
       int summaryBytes = wholeBlocks(round.frame.items().summaryBytes() + blockBytes - 1);
       Half half = append(round.frame, history.newestBytes(), spareBytes + summaryBytes);
       for (Flush flush : round.flushes) {
@@ -374,6 +382,7 @@ public final class Journal {
           half.directories.add(flush.directory);
         }
       }
+      return half.size - sizeBefore;
     } finally {
       lock.unlock();
     }

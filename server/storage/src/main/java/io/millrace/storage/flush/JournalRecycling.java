@@ -78,7 +78,7 @@ final class JournalRecycling {
   /// Returns whether the journal has space for a frame, after a turn if necessary. If the other
   /// file is still needed, this helps to force its segments, which slows producers down.
   boolean tryEnsureSpace() throws IOException {
-    if (journal.hasSpace(health.reserve().hasAmpleSpace(0))) {
+    if (journal.hasSpace(health.reserve().hasAmpleSpace(journal.fileBytes()))) {
       return true;
     }
     lock.lock();

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,9 +24,9 @@ import org.slf4j.LoggerFactory;
 /// their disks are fuller. The last eighth is only for metadata and deletion; groups and
 /// transactions must then wait too.
 ///
-/// The free space is checked every second ([#review]), and after a number of appended bytes that
-/// shrinks as the reserve gets closer. So appends cannot use up the reserve between two checks, and
-/// need no system call for it in between.
+/// The free space is checked every second ([#review]), and after a number of [WrittenBytes] that
+/// shrinks as the next limit gets closer. So appends cannot use up the reserve between two checks,
+/// and need no system call for it in between.
 public final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
 
@@ -48,10 +47,11 @@ public final class DiskReserve {
   private final Disk disk;
   private final Path path;
   private final Optional<Long> configured;
+  private final WrittenBytes written;
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// The bytes that may be appended before the next check.
-  private final AtomicLong allowance = new AtomicLong();
+  /// The total of [#written] at which the next check is due.
+  private volatile long nextCheck;
 
   /// As of the last check.
   private volatile Disk.Space space = new Disk.Space(0, 0);
@@ -91,7 +91,8 @@ public final class DiskReserve {
   }
 
   /// @param configured `disk.reserve.bytes`; empty for a share of the disk
-  public DiskReserve(Disk disk, Path path, Optional<Long> configured) {
+  public DiskReserve(Disk disk, Path path, Optional<Long> configured, WrittenBytes written) {
+    this.written = written;
     this.disk = disk;
     this.path = path;
     this.configured = configured;
@@ -151,14 +152,19 @@ public final class DiskReserve {
     return lastRefused == null || use.compareTo(lastRefused) > 0;
   }
 
+  /// Present from the first refusal of a move until there is space again.
+  public Optional<String> whyMovesWait() {
+    return isWaitReported.get() ? Optional.of(explanationForMoves()) : Optional.empty();
+  }
+
   /// The state of the directory with respect to free space, as of the last check.
   public DirectoryState state() {
     return state;
   }
 
-  /// Counts appended bytes.
-  public void noteAppended(int bytes) {
-    allowance.addAndGet(-bytes);
+  /// Counts the bytes by which a log or the journal has grown.
+  public void noteAppended(long bytes) {
+    written.add(bytes);
   }
 
   /// Checks the free space. Called every second.
@@ -181,7 +187,7 @@ public final class DiskReserve {
   }
 
   private void lookIfDue() {
-    if (allowance.get() <= 0) {
+    if (written.total() >= nextCheck) {
       look(false);
     }
   }
@@ -199,6 +205,7 @@ public final class DiskReserve {
 
   @GuardedBy("lock")
   private void lookLocked(boolean isReview) {
+    long before = written.total();
     Disk.Space now;
     try {
       if (fileSystem.isEmpty()) {
@@ -208,7 +215,7 @@ public final class DiskReserve {
     } catch (IOException e) {
       // If the disk has failed, the next write detects it.
       LOG.debug("the free space of {} is unknown", path, e);
-      allowance.set(MIN_ALLOWANCE);
+      nextCheck = before + MIN_ALLOWANCE;
       return;
     }
     space = now;
@@ -216,13 +223,13 @@ public final class DiskReserve {
     // Hysteresis: require a little more than the reserve, or the state would flap.
     long wanted = isReported ? reserve + reserve / 8 : reserve;
     long free = now.usableBytes();
-    spareBytes = free - reserve;
     long moveLimit = moveLimit(reserve);
+    spareBytes = free - moveLimit;
     Use withSpace = free < moveLimit ? Use.MOVED : null;
     // Other nodes and programs may write to the same disk, so the space up to the next limit is
     // granted in parts.
     long left = free - (withSpace == null ? moveLimit : reserve);
-    allowance.set(Math.max(left / 4, Math.max(reserve / 16, MIN_ALLOWANCE)));
+    nextCheck = before + Math.max(left / 4, Math.max(reserve / 32, MIN_ALLOWANCE));
     if (free < reserve / 8) {
       enter(Use.ESSENTIAL);
     } else if (free < reserve / 2) {
@@ -297,8 +304,8 @@ public final class DiskReserve {
     return bytes / MEGABYTE + " MB";
   }
 
-  /// Whether `bytes` beyond the reserve were free at the last check, and no write has failed
-  /// lately.
+  /// Whether `bytes` beyond the limit of moves were free at the last check, and no write has failed
+  /// lately. What takes space only for speed asks this, so that it never causes a purge.
   public boolean hasAmpleSpace(long bytes) {
     return state == DirectoryState.HEALTHY && spareBytes >= bytes;
   }

@@ -7,6 +7,7 @@ import io.millrace.storage.flush.DirectoryLoad;
 import io.millrace.storage.flush.Journal;
 import io.millrace.storage.flush.JournalPlace;
 import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.health.WrittenBytes;
 import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.segment.SegmentBudget;
 import java.io.IOException;
@@ -82,7 +83,16 @@ public record LogDirectoryOptions(
       ProducerBudget producers,
       SegmentBudget segments,
       OpenFiles openFiles,
-      WriteBuffers writeBuffers) {}
+      WriteBuffers writeBuffers,
+      WrittenBytes writtenBytes) {
+    public Budgets(
+        ProducerBudget producers,
+        SegmentBudget segments,
+        OpenFiles openFiles,
+        WriteBuffers writeBuffers) {
+      this(producers, segments, openFiles, writeBuffers, new WrittenBytes());
+    }
+  }
 
   /// The defaults for a node.
   public static LogDirectoryOptions of(int nodeId, Optional<String> clusterId) {

@@ -14,15 +14,20 @@ import io.millrace.storage.Fixture;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.log.AppendResult;
+import io.millrace.storage.log.LogDirectoryOptions;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.AppendOrigin;
 import io.millrace.storage.recovery.RecoveryCase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Producers cannot use the disk reserve, but all other writes can.
 final class DiskReserveTest {
@@ -105,12 +110,49 @@ final class DiskReserveTest {
           assertThat(reserve.state()).isEqualTo(DirectoryState.HEALTHY);
           assertThatThrownBy(() -> reserve.admit(DiskReserve.Use.MOVED))
               .hasMessageStartingWith("Moves to /data wait");
+          assertThat(reserve.whyMovesWait()).get().asString().startsWith("Moves to /data wait");
           produce(log);
 
           host.disk().setCapacity(2 * CAPACITY);
           host.clock().sleep(Duration.ofSeconds(3));
           assertThat(log.admitsMovedRecords()).isTrue();
+          assertThat(reserve.whyMovesWait()).isEmpty();
           directory.close();
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 4 << 20})
+  void directoriesOnOneDiskStopMovesTogether(int journalBytes) {
+    run(
+        () -> {
+          host.disk().setCapacity(200_000_000);
+          long reserveBytes = 32_000_000;
+          LogDirectoryOptions options =
+              Fixture.OPTIONS
+                  .withReserveBytes(Optional.of(reserveBytes))
+                  .withJournalBytes(journalBytes)
+                  .withBudgets();
+          List<LogDirectory> directories = new ArrayList<>();
+          List<PartitionLog> moving = new ArrayList<>();
+          for (int i = 0; i < 8; i++) {
+            directories.add(LogDirectory.open(host, PATH.resolve("d" + i), options));
+            moving.add(log(directories.getLast(), KEPT, false));
+          }
+          while (!moving.isEmpty()) {
+            for (PartitionLog log : List.copyOf(moving)) {
+              if (log.admitsMovedRecords()) {
+                produce(log);
+                log.flush();
+              } else {
+                moving.remove(log);
+              }
+            }
+          }
+          assertThat(free()).isBetween(reserveBytes * 8 / 5, reserveBytes * 7 / 4);
+          for (LogDirectory each : directories) {
+            each.close();
+          }
         });
   }
 
