@@ -9,19 +9,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The log directories that cannot accept records, and the records that followers have truncated
-/// and kept.
+/// The log directories that cannot accept records or moves, and the records that followers have
+/// truncated and kept.
 final class DirectoryTable {
   /// Files are named up to this many, and counted beyond.
   private static final int MAX_NAMED = 10;
 
   private final List<List<String>> impaired = new ArrayList<>();
   private final List<List<String>> truncated = new ArrayList<>();
+  private final List<List<String>> waiting = new ArrayList<>();
   private final Set<Integer> impairedNodes = new TreeSet<>();
 
   /// Adds the response of a broker.
   void add(int node, DescribeLogDirsResponse response) {
     String id = Integer.toString(node);
+    WaitingMoves.reasonIn(response).ifPresent(reason -> waiting.add(List.of(id, reason)));
     for (DescribeLogDirsResponse.DescribeLogDirsResult directory : response.results()) {
       String problem =
           directory.errorCode() == ErrorCode.KAFKA_STORAGE_ERROR.code()
@@ -44,6 +46,10 @@ final class DirectoryTable {
     if (!impaired.isEmpty()) {
       out.printf("%nlog directories that cannot take records: %d%n", impaired.size());
       print(out, List.of("node", "directory", "problem"), impaired);
+    }
+    if (!waiting.isEmpty()) {
+      out.printf("%nbrokers with too little space for moves: %d%n", waiting.size());
+      print(out, List.of("node", "problem"), waiting);
     }
     if (!truncated.isEmpty()) {
       out.printf(

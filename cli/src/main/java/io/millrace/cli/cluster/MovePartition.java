@@ -54,7 +54,9 @@ final class MovePartition extends AdminCommand {
     out.printf(
         "moving %s to brokers %s; it continues if you end this command%n", partition, brokers);
     out.flush();
+    WaitingMoves waiting = new WaitingMoves(client, err());
     while (retries().get(client::reassignments).containsKey(partition)) {
+      waiting.poll();
       Retries.pause();
     }
     awaitReplicas(client, partition);

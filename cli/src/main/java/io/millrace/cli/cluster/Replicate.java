@@ -35,6 +35,7 @@ final class Replicate extends AdminCommand {
       throw usageError("--factor", "a partition has at least one replica, not " + factor);
     }
     Reassignments reassignments = new Reassignments(client, true);
+    WaitingMoves waiting = new WaitingMoves(client, err());
     int before = -1;
     // Brokers that are missing at first are reported at once. Later they may only be restarting.
     for (ReplicatePlan plan = plan(client, reassignments);
@@ -47,6 +48,7 @@ final class Replicate extends AdminCommand {
       }
       List<Reassignments.Target> targets = plan.targets();
       retries().run(() -> reassignments.order(targets));
+      waiting.poll();
       reassignments.pause();
     }
     requireNoHiddenReplicas(client);

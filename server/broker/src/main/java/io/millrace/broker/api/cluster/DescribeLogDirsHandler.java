@@ -100,6 +100,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
         .totalBytes(space.totalBytes())
         .usableBytes(space.usableBytes())
         .impairment(directory.state().description())
+        .waitingMoves(directory.home().reserve().whyMovesWait().orElse(""))
         .truncated(
             directory.truncatedRecords().stream()
                 .map(Path::toString)
