@@ -558,7 +558,7 @@ public final class FollowedPartition implements HostedPartition {
     }
     // No commit waits for a new copy, so none of its records are essential.
     return isCopy
-        ? log.admitsMovedRecords()
+        ? log.admitsMovedRecords(bytes.remaining())
         : log.admitsCopies(false) || (isEssential(bytes) && log.admitsCopies(true));
   }
 

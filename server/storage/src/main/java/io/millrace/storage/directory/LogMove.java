@@ -118,6 +118,7 @@ public final class LogMove {
     // If the source was truncated during the read, the batches may not be the leader's. They are
     // copied again.
     if (batches.hasRemaining() && source.truncations() == truncations) {
+      target.home().reserve().noteMove(batches.remaining());
       target.home().reserve().admit(DiskReserve.Use.MOVED);
       copy.append(batches, 0, AppendOrigin.REPLICATION);
     }

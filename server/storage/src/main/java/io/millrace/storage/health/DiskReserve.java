@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,6 +72,9 @@ public final class DiskReserve {
 
   /// Whether it was logged that moves wait, and they have not been admitted since.
   private final AtomicBoolean isWaitReported = new AtomicBoolean();
+
+  /// The most bytes that a move has tried to append at once.
+  private final AtomicLong largestMove = new AtomicLong();
 
   /// The last use, in enum order, that is currently rejected; null if none is.
   private volatile @Nullable Use refused;
@@ -150,6 +154,15 @@ public final class DiskReserve {
       LOG.warn("{}", explanationForMoves());
     }
     return lastRefused == null || use.compareTo(lastRefused) > 0;
+  }
+
+  /// Announces an append of a move. Moves stop earlier if a single one could pass their limit by
+  /// far, as with a large `max.message.bytes` on a small disk.
+  public void noteMove(int bytes) {
+    if (bytes > largestMove.get()) {
+      largestMove.accumulateAndGet(bytes, Math::max);
+      nextCheck = 0;
+    }
   }
 
   /// Present from the first refusal of a move until there is space again.
@@ -245,8 +258,8 @@ public final class DiskReserve {
     }
   }
 
-  private static long moveLimit(long reserve) {
-    return 2 * reserve - reserve / 4;
+  private long moveLimit(long reserve) {
+    return 2 * reserve - reserve / 4 + Math.max(0, largestMove.get() - reserve / 8);
   }
 
   @GuardedBy("lock")

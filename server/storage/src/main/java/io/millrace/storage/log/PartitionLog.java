@@ -296,7 +296,8 @@ public final class PartitionLog {
   }
 
   /// The same for a replica that a reassignment is creating, which has to leave more.
-  public boolean admitsMovedRecords() {
+  public boolean admitsMovedRecords(int bytes) {
+    home.reserve().noteMove(bytes);
     return home.reserve().admits(DiskReserve.Use.MOVED);
   }
 

@@ -101,7 +101,7 @@ final class DiskReserveTest {
         () -> {
           LogDirectory directory = open();
           PartitionLog log = log(directory, KEPT, false);
-          while (log.admitsMovedRecords()) {
+          while (log.admitsMovedRecords(BATCH_BYTES)) {
             produce(log);
           }
           assertThat(free()).isBetween(RESERVE * 8 / 5, RESERVE * 7 / 4);
@@ -115,8 +115,24 @@ final class DiskReserveTest {
 
           host.disk().setCapacity(2 * CAPACITY);
           host.clock().sleep(Duration.ofSeconds(3));
-          assertThat(log.admitsMovedRecords()).isTrue();
+          assertThat(log.admitsMovedRecords(BATCH_BYTES)).isTrue();
           assertThat(reserve.whyMovesWait()).isEmpty();
+          directory.close();
+        });
+  }
+
+  @Test
+  void aMoveWaitsIfOneBatchWouldCauseAPurge() {
+    run(
+        () -> {
+          LogDirectory directory = open();
+          PartitionLog log = log(directory, KEPT, false);
+          while (free() > 2 * RESERVE) {
+            produce(log);
+          }
+          assertThat(log.admitsMovedRecords(BATCH_BYTES)).isTrue();
+          assertThat(log.admitsMovedRecords((int) RESERVE / 2)).isFalse();
+          assertThat(log.home().reserve().whyMovesWait()).get().asString().contains("leave 8 MB");
           directory.close();
         });
   }
@@ -141,7 +157,7 @@ final class DiskReserveTest {
           }
           while (!moving.isEmpty()) {
             for (PartitionLog log : List.copyOf(moving)) {
-              if (log.admitsMovedRecords()) {
+              if (log.admitsMovedRecords(BATCH_BYTES)) {
                 produce(log);
                 log.flush();
               } else {
