@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -107,13 +108,18 @@ public final class TestJvm implements TestExecutionListener {
           write(TestEvent.Kind.PASSED, millis, name(test));
         } else if (test.getSource().orElse(null) instanceof ClassSource) {
           write(TestEvent.Kind.CLASS, millis, name(test));
-        } else if (test.getSource().orElse(null) instanceof MethodSource
-            && !parents.contains(test.getUniqueId())) {
+        } else if (test.getParentId().isPresent() && !parents.contains(test.getUniqueId())) {
           fail(millis, name(test), "It has made no tests");
         }
       }
-      case ABORTED ->
-          executionSkipped(test, result.getThrowable().map(Throwable::getMessage).orElse(""));
+      case ABORTED -> {
+        Throwable reason = result.getThrowable().orElseGet(Throwable::new);
+        if (hasAssertion(reason, Collections.newSetFromMap(new IdentityHashMap<>()))) {
+          fail(millis, name(test), stackTrace(reason));
+        } else {
+          executionSkipped(test, Objects.requireNonNullElse(reason.getMessage(), ""));
+        }
+      }
       case FAILED ->
           fail(millis, name(test), result.getThrowable().map(TestJvm::stackTrace).orElse(""));
     }

@@ -106,9 +106,15 @@ final class RunnerTest {
         "OneTest",
         "@Test void starts() throws Exception { Thread.ofVirtual().name('other').start(() -> { var e = new IllegalStateException(); e.addSuppressed(new AssertionError('no luck')); throw e; }).join(); }"
             + " @TestFactory java.util.List<DynamicTest> none() { return java.util.List.of(); }"
+            + " @Test void aborts() throws Exception { try (AutoCloseable c = () -> Assertions.fail()) { Assumptions.abort(); } }"
             + " @TestFactory DynamicTest one() { return DynamicTest.dynamicTest('made', () -> {}); }");
     assertThat(run("default").output)
-        .contains("thread 'other'", "OneTest#none", "It has made no tests", "4 tests, 2 failed");
+        .contains(
+            "thread 'other'",
+            "OneTest#none",
+            "It has made no tests",
+            "OneTest#aborts",
+            "5 tests, 3 failed");
   }
 
   @Test
