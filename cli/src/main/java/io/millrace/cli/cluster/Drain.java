@@ -66,7 +66,7 @@ final class Drain extends AdminCommand {
     client.discoverBrokers();
     IntactCopies.require(client, broker, out);
     retries().run(() -> client.setMode(broker, BrokerMode.DRAINING));
-    awaitEmpty(client, retries(), broker, out);
+    awaitEmpty(client, retries(), broker, out, err());
     out.printf(
         "broker %d holds nothing, and gets no new replicas: 'millrace cluster remove %d' takes it out of the cluster%n",
         broker, broker);
@@ -104,8 +104,10 @@ final class Drain extends AdminCommand {
   }
 
   /// Returns when the broker holds nothing.
-  static void awaitEmpty(ClusterOperations client, Retries retries, int broker, PrintWriter out)
+  static void awaitEmpty(
+      ClusterOperations client, Retries retries, int broker, PrintWriter out, PrintWriter err)
       throws IOException, InterruptedException {
+    WaitingMoves waiting = new WaitingMoves(client, err);
     int before = -1;
     int problemPolls = 0;
     for (int stuckPolls = 0; ; Retries.pause()) {
@@ -123,6 +125,7 @@ final class Drain extends AdminCommand {
             "broker %d is draining, but the balancer is paused: run 'millrace cluster balance resume'"
                 .formatted(broker));
       }
+      waiting.poll();
       boolean hasProblem = state.replicas() == before && !state.problems().isEmpty();
       problemPolls = state.problems().isEmpty() ? 0 : problemPolls + 1;
       stuckPolls = hasProblem && balance.runningMoves() == 0 ? stuckPolls + 1 : 0;

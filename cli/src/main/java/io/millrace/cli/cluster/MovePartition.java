@@ -43,8 +43,8 @@ final class MovePartition extends AdminCommand {
     }
     TopicPartition partition = new TopicPartition(topic, index);
     client.discoverBrokers();
-    if (isCancel && !client.reassignments().containsKey(partition)) {
-      throw new IOException(partition + " is not being moved");
+    if (isCancel) {
+      checkCancel(client, partition);
     }
     client.move(partition, brokers);
     if (isCancel) {
@@ -62,6 +62,32 @@ final class MovePartition extends AdminCommand {
     awaitReplicas(client, partition);
     client.electPreferred(partition);
     out.printf("%s is on brokers %s%n", partition, brokers);
+  }
+
+  /// With `unclean.leader.election.enable`, the controller cancels even if that loses records.
+  private static void checkCancel(ClusterOperations client, TopicPartition partition)
+      throws IOException {
+    List<Integer> added = client.reassignments().get(partition);
+    if (added == null) {
+      throw new IOException(partition + " is not being moved");
+    }
+    List<Integer> inSync =
+        client.topics().stream()
+            .filter(each -> ClusterOperations.name(each).equals(partition.topic()))
+            .flatMap(each -> each.partitions().stream())
+            .filter(each -> each.partitionIndex() == partition.partition())
+            .flatMap(each -> each.isrNodes().stream())
+            .toList();
+    requireOldReplica(partition, added, inSync);
+  }
+
+  static void requireOldReplica(TopicPartition partition, List<Integer> added, List<Integer> inSync)
+      throws IOException {
+    if (!inSync.isEmpty() && added.containsAll(inSync)) {
+      throw new IOException(
+          "cannot cancel the move of %s: only its new replicas %s are in sync, so records would be lost. Wait until an old replica is in sync, or move it elsewhere with --to"
+              .formatted(partition, inSync));
+    }
   }
 
   /// The broker that is asked may not have seen the end of the move yet.

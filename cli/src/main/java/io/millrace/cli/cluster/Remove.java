@@ -74,7 +74,7 @@ final class Remove extends AdminCommand {
     }
     if (isBroker) {
       // An undelete can give replicas back to a broker whose removal was interrupted.
-      Drain.awaitEmpty(client, retries, node, out);
+      Drain.awaitEmpty(client, retries, node, out, err());
       IntactCopies.warnOfKeptRecords(client, node, out);
       warnOfDeletedTopics(client, out);
     }
@@ -85,7 +85,7 @@ final class Remove extends AdminCommand {
     }
     if (isBroker) {
       // Somebody may have cancelled the drain while the vote was taken.
-      Drain.awaitEmpty(client, retries, node, out);
+      Drain.awaitEmpty(client, retries, node, out, err());
       retries.run(() -> client.setMode(node, BrokerMode.REMOVED));
     }
     awaitStop(client, retries, isBroker, out);
