@@ -372,7 +372,29 @@ public final class FollowedPartition implements HostedPartition {
         return resumed.get();
       }
     }
-    boolean isAdmitted = isAdmitted(answer.records());
+    if (!(answer.records() instanceof RecordData.Buffer(ByteBuffer bytes))
+        || !bytes.hasRemaining()) {
+      return takeRecords(answer, true, keepsOlderRecords, flushes);
+    }
+    if (!isCopy) {
+      boolean isAdmitted =
+          log.admitsCopies(false) || (isEssential(bytes) && log.admitsCopies(true));
+      return takeRecords(answer, isAdmitted, keepsOlderRecords, flushes);
+    }
+    // No commit waits for a new copy, so none of its records are essential.
+    try (var claim = log.home().reserve().claimForMove(bytes.remaining()).orElse(null)) {
+      return takeRecords(answer, claim != null, keepsOlderRecords, flushes);
+    }
+  }
+
+  /// @param isAdmitted whether the disk has space for the records
+  @GuardedBy("lock")
+  private Progress takeRecords(
+      FetchResponse.PartitionData answer,
+      boolean isAdmitted,
+      boolean keepsOlderRecords,
+      DeferredFlushes flushes)
+      throws IOException {
     if (isAdmitted) {
       if (tryDropOutdated(answer.purgedOffset(), answer.lostRanges())) {
         return Progress.MOVED;
@@ -550,16 +572,6 @@ public final class FollowedPartition implements HostedPartition {
         name(),
         remote.endOffset());
     return Optional.of(Progress.MOVED);
-  }
-
-  private boolean isAdmitted(@Nullable RecordData records) {
-    if (!(records instanceof RecordData.Buffer(ByteBuffer bytes)) || !bytes.hasRemaining()) {
-      return true;
-    }
-    // No commit waits for a new copy, so none of its records are essential.
-    return isCopy
-        ? log.admitsMovedRecords(bytes.remaining())
-        : log.admitsCopies(false) || (isEssential(bytes) && log.admitsCopies(true));
   }
 
   /// Whether records are replicated even if the disk is short of space: those of the group and

@@ -9,6 +9,7 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
+import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.config.TopicKeys;
@@ -21,7 +22,9 @@ import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.LogOpenings;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.health.LogDirectoryFailedException;
+import io.millrace.storage.health.LogDirectoryFullException;
 import io.millrace.storage.health.LogDirectoryHangsException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
@@ -34,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +71,9 @@ public final class LocalPartitions implements ImageListener {
 
   /// Those of [#unopened] whose failure was logged. The others have only waited, as for a download.
   private final Set<TopicPartition> loggedFailures = new HashSet<>();
+
+  /// Those of [#unopened] that the disk reserve has refused, and whether to retry them.
+  private final Map<TopicPartition, BooleanSupplier> awaitingSpace = new HashMap<>();
 
   /// Replicas that may have a log in two directories, after a move that has failed. They get no
   /// role until the metadata names the one in use, because a start would take the other.
@@ -109,7 +116,12 @@ public final class LocalPartitions implements ImageListener {
     image = delta.after();
     follow(delta);
     for (TopicPartition name : List.copyOf(unopened)) {
-      delta.after().topic(name.topic()).ifPresent(topic -> placeAgain(name, topic, delta.after()));
+      if (awaitingSpace.getOrDefault(name, () -> true).getAsBoolean()) {
+        delta
+            .after()
+            .topic(name.topic())
+            .ifPresent(topic -> placeAgain(name, topic, delta.after()));
+      }
     }
     hasWorkToRetry = !unopened.isEmpty();
     // Until the controller has accepted the registration, the metadata may be older than the logs.
@@ -297,9 +309,17 @@ public final class LocalPartitions implements ImageListener {
         if (config == null) {
           config = TopicLogs.logConfig(settings.topic(delta.after(), topic.name()));
         }
-        openings.add(here.directory(), name, topic.id(), config);
+        openings.add(here.directory(), name, topic.id(), config, useOf(name, placement));
       }
     }
+  }
+
+  /// Even an empty log takes space, so its creation heeds the limit of its records.
+  private DiskReserve.Use useOf(TopicPartition name, Partition placement) {
+    if (placement.copies().contains(brokerId)) {
+      return DiskReserve.Use.MOVED;
+    }
+    return TopicNames.isInternal(name.topic()) ? DiskReserve.Use.ESSENTIAL : DiskReserve.Use.COPIED;
   }
 
   /// The topic in the previous image, unless it had another name there.
@@ -348,6 +368,7 @@ public final class LocalPartitions implements ImageListener {
   }
 
   private void place(TopicPartition name, Topic topic, Partition placement, Config config) {
+    awaitingSpace.remove(name);
     if (!unopened.remove(name)) {
       loggedFailures.remove(name);
     }
@@ -370,7 +391,7 @@ public final class LocalPartitions implements ImageListener {
         roles.end(name);
         return;
       }
-      Replica replica = host(name, topic.id(), home.get(), config);
+      Replica replica = host(name, topic.id(), home.get(), config, useOf(name, placement));
       replica.setMirrored(
           image.mirrors().isMirrored(topic.id()),
           image
@@ -574,13 +595,23 @@ public final class LocalPartitions implements ImageListener {
     return unsettled.contains(name) ? Optional.empty() : Optional.of(home);
   }
 
-  private Replica host(TopicPartition name, Uuid topicId, LogDirectory home, Config config)
+  private Replica host(
+      TopicPartition name, Uuid topicId, LogDirectory home, Config config, DiskReserve.Use use)
       throws IOException {
     Replica known = hosted.get(name);
     if (known != null) {
       return known;
     }
-    return host(LogOpenings.open(home, name, topicId, TopicLogs.logConfig(config)), config);
+    try {
+      return host(LogOpenings.open(home, name, topicId, TopicLogs.logConfig(config), use), config);
+    } catch (LogDirectoryFullException e) {
+      // Thousands may wait, and the first has logged the reason.
+      if (!awaitingSpace.isEmpty()) {
+        loggedFailures.add(name);
+      }
+      awaitingSpace.put(name, () -> home.isFailed() || home.home().reserve().admits(use));
+      throw e;
+    }
   }
 
   private Replica host(PartitionLog log, Config config) {
@@ -624,6 +655,7 @@ public final class LocalPartitions implements ImageListener {
     unreadable.remove(name);
     unsettled.remove(name);
     unopened.remove(name);
+    awaitingSpace.remove(name);
     loggedFailures.remove(name);
     storage.moves().forget(name);
   }

@@ -16,6 +16,7 @@ import io.millrace.replication.ReplicationThrottle;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.LogMove;
+import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.health.LogDirectoryHangsException;
 import io.millrace.storage.log.PartitionLog;
 import java.io.Closeable;
@@ -416,6 +417,11 @@ public final class ReplicaMoves implements Closeable {
     if (move.target.state().hangs() || source.hangs()) {
       return false;
     }
+    if (move.steps.log() == null
+        && !move.target.isFailed()
+        && !move.target.home().reserve().admits(DiskReserve.Use.MOVED)) {
+      return false;
+    }
     try {
       LogMove log = move.steps.begin(source, directories.directoryOf(source));
       int bytes = move.steps.copy(log);
@@ -427,7 +433,7 @@ public final class ReplicaMoves implements Closeable {
         tell(partition, log, move);
       }
       return bytes > 0;
-    } catch (LogDirectoryHangsException e) {
+    } catch (LogDirectoryHangsException | LogMove.NoSpaceException e) {
       LOG.debug("The move of {} waits for its disk", partition, e);
       return false;
     } catch (IOException | InvalidBatchException e) {

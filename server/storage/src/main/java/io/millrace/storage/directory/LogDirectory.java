@@ -134,6 +134,7 @@ public final class LogDirectory implements Closeable {
             new DiskReserve(
                 disk, path, options.space().reserveBytes(), options.budgets().writtenBytes()),
             new DamageReports(host.clock()));
+    disks.watched().onCreation(health.reserve()::noteCreated);
     this.home =
         new LogHome(
             host,
@@ -461,6 +462,13 @@ public final class LogDirectory implements Closeable {
   /// another topic id, it is set aside first. [Uuid#ZERO] stands for any topic id.
   public PartitionLog openLog(TopicPartition partition, Uuid topicId, LogConfig config)
       throws IOException {
+    return openLog(partition, topicId, config, DiskReserve.Use.COPIED);
+  }
+
+  /// @param use decides whether there is space, if the log has to be created
+  PartitionLog openLog(
+      TopicPartition partition, Uuid topicId, LogConfig config, DiskReserve.Use use)
+      throws IOException {
     home.failure().throwIfHappened();
     lock.lock();
     try {
@@ -474,7 +482,7 @@ public final class LogDirectory implements Closeable {
     PartitionLog log = null;
     try {
       deleted.bringBack(partition, topicId);
-      log = loader.load(partition, topicId, config, checkpoints.state(partition));
+      log = loader.load(partition, topicId, config, checkpoints.state(partition), use);
     } finally {
       lock.lock();
       try {

@@ -12,6 +12,7 @@ import io.millrace.storage.checkpoint.SwapMark;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.PartitionMetadata;
+import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.log.LogHome;
 import io.millrace.storage.log.LogMarks;
 import io.millrace.storage.log.PartitionLog;
@@ -115,7 +116,11 @@ final class LogLoader {
 
   /// Opens or creates a log. `known` is its state in the last checkpoint.
   PartitionLog load(
-      TopicPartition partition, Uuid topicId, LogConfig config, @Nullable CheckpointedLog known)
+      TopicPartition partition,
+      Uuid topicId,
+      LogConfig config,
+      @Nullable CheckpointedLog known,
+      DiskReserve.Use use)
       throws IOException {
     prepare();
     Path path = directory.resolve(partition.toString());
@@ -162,6 +167,7 @@ final class LogLoader {
         tryWriteId(path, found);
       }
     } else {
+      home.reserve().admit(use);
       opened = create(partition, path, found, config, state);
     }
     long highWatermark = state == null || !isThere ? 0 : state.offsets().highWatermark();
@@ -226,6 +232,7 @@ final class LogLoader {
   PartitionLog createFuture(TopicPartition partition, Uuid topicId, LogConfig config)
       throws IOException {
     prepare();
+    home.reserve().admit(DiskReserve.Use.MOVED);
     Path path = departing(partition, LogNames.FUTURE_DIRECTORY);
     try {
       disk.createDirectories(path);

@@ -62,6 +62,15 @@ public final class LogMove {
     source.reshaping().holds().put(holdName(), copy::logEndOffset);
   }
 
+  /// The target has reached its limit for moves. The same step succeeds once it has more space.
+  public static final class NoSpaceException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    NoSpaceException(DiskReserve reserve) {
+      super(reserve.whyMovesWait().orElse("the target has too little space"));
+    }
+  }
+
   private String holdName() {
     return "move to " + target.path();
   }
@@ -114,13 +123,21 @@ public final class LogMove {
     if (copy.logEndOffset() < source.logStartOffset()) {
       restart();
     }
+    DiskReserve reserve = target.home().reserve();
+    target.home().failure().throwIfHappened();
+    if (copy.logEndOffset() < source.logEndOffset() && !reserve.admits(DiskReserve.Use.MOVED)) {
+      throw new NoSpaceException(reserve);
+    }
     ByteBuffer batches = read(maxBytes);
     // If the source was truncated during the read, the batches may not be the leader's. They are
     // copied again.
     if (batches.hasRemaining() && source.truncations() == truncations) {
-      target.home().reserve().noteMove(batches.remaining());
-      target.home().reserve().admit(DiskReserve.Use.MOVED);
-      copy.append(batches, 0, AppendOrigin.REPLICATION);
+      try (var _ =
+          reserve
+              .claimForMove(batches.remaining())
+              .orElseThrow(() -> new NoSpaceException(reserve))) {
+        copy.append(batches, 0, AppendOrigin.REPLICATION);
+      }
     }
     copy.followLogStartOffset(source.logStartOffset());
     if (batches.limit() == 0) {

@@ -4,6 +4,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.Helpers;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.health.LogDirectoryHangsException;
 import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 public final class LogOpenings {
   private static final Logger LOG = LoggerFactory.getLogger(LogOpenings.class);
 
-  private record Opening(TopicPartition partition, Uuid topicId, LogConfig config) {}
+  private record Opening(
+      TopicPartition partition, Uuid topicId, LogConfig config, DiskReserve.Use use) {}
 
   private final Map<LogDirectory, List<Opening>> jobs = new LinkedHashMap<>();
   private final Map<TopicPartition, PartitionLog> opened = new ConcurrentSkipListMap<>();
@@ -29,12 +31,16 @@ public final class LogOpenings {
   /// Opens one log, or returns it if an earlier call has given up waiting for it. Throws
   /// [LogDirectoryHangsException] if the disk hangs; the log may then be opened later.
   public static PartitionLog open(
-      LogDirectory directory, TopicPartition partition, Uuid topicId, LogConfig config)
+      LogDirectory directory,
+      TopicPartition partition,
+      Uuid topicId,
+      LogConfig config,
+      DiskReserve.Use use)
       throws IOException {
     LogOpenings one = new LogOpenings();
     // A replica that is retried with every image would add a job each time.
     if (directory.responds() || !directory.jobs().arePending()) {
-      one.add(directory, partition, topicId, config);
+      one.add(directory, partition, topicId, config, use);
       var _ = one.openAll();
     }
     PartitionLog log = one.opened.get(partition);
@@ -50,20 +56,28 @@ public final class LogOpenings {
 
   /// Adds a log for [#run]. See [LogDirectory#openLog].
   public void add(
-      LogDirectory directory, TopicPartition partition, Uuid topicId, LogConfig config) {
+      LogDirectory directory,
+      TopicPartition partition,
+      Uuid topicId,
+      LogConfig config,
+      DiskReserve.Use use) {
     jobs.computeIfAbsent(directory, _ -> new ArrayList<>())
-        .add(new Opening(partition, topicId, config));
+        .add(new Opening(partition, topicId, config, use));
   }
 
   private void openNow(
-      LogDirectory directory, TopicPartition partition, Uuid topicId, LogConfig config) {
+      LogDirectory directory,
+      TopicPartition partition,
+      Uuid topicId,
+      LogConfig config,
+      DiskReserve.Use use) {
     try {
       PartitionLog late = directory.log(partition).orElse(null);
       if (late != null && late.topicId().equals(topicId)) {
         late.updateConfig(config);
         opened.put(partition, late);
       } else {
-        opened.put(partition, directory.openLog(partition, topicId, config));
+        opened.put(partition, directory.openLog(partition, topicId, config, use));
       }
     } catch (IOException e) {
       LOG.debug("The log of {} did not open", partition, e);
@@ -99,7 +113,8 @@ public final class LogOpenings {
     List<Helpers.Job> work =
         some.stream()
             .<Helpers.Job>map(
-                each -> () -> openNow(directory, each.partition, each.topicId, each.config))
+                each ->
+                    () -> openNow(directory, each.partition, each.topicId, each.config, each.use))
             .toList();
     return directory
         .jobs()

@@ -34,6 +34,7 @@ public final class WatchedDisk extends ForwardingDisk {
   private final PendingCalls forces = new PendingCalls();
   private final PendingCalls others = new PendingCalls();
   private volatile Consumer<IOException> failedForces = _ -> {};
+  private volatile Runnable creations = () -> {};
 
   public WatchedDisk(Disk disk, Tasks tasks) {
     super(disk);
@@ -78,6 +79,11 @@ public final class WatchedDisk extends ForwardingDisk {
     failedForces = listener;
   }
 
+  /// Reports each call from now on that may create a file or a directory.
+  public void onCreation(Runnable listener) {
+    creations = listener;
+  }
+
   private void runForce(Helpers.Job force) throws IOException {
     try {
       run(forces, forceLane, force);
@@ -103,6 +109,9 @@ public final class WatchedDisk extends ForwardingDisk {
 
   @Override
   public File open(Path path, OpenMode mode) throws IOException {
+    if (mode.creates()) {
+      creations.run();
+    }
     return call(others, callLane, () -> new WatchedFile(super.open(path, mode)));
   }
 
@@ -158,6 +167,7 @@ public final class WatchedDisk extends ForwardingDisk {
 
   @Override
   public void createDirectories(Path directory) throws IOException {
+    creations.run();
     run(others, callLane, () -> super.createDirectories(directory));
   }
 

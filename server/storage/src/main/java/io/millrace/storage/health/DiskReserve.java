@@ -6,8 +6,7 @@ import io.millrace.host.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,11 +38,16 @@ public final class DiskReserve {
 
   private static final long MOST = 1024 * MEGABYTE;
 
+  private static final long BLOCK_BYTES = 4 << 10;
+
   private static final long MIN_ALLOWANCE = 64 << 10;
 
   /// The number of reviews without a failed write after which a shortage counts as over, if the OS
   /// rejected a write despite apparent free space (as with an exhausted quota).
   private static final int QUIET_REVIEWS = 10;
+
+  /// A move that waits retries more often than once in this many reviews.
+  private static final int WAIT_REVIEWS = 10;
 
   private final Disk disk;
   private final Path path;
@@ -53,6 +57,9 @@ public final class DiskReserve {
 
   /// The total of [#written] at which the next check is due.
   private volatile long nextCheck;
+
+  /// The total of [#written] at which the disk would be full, if it took all writes of the node.
+  private volatile long totalWhenFull = Long.MAX_VALUE / 2;
 
   /// As of the last check.
   private volatile Disk.Space space = new Disk.Space(0, 0);
@@ -70,11 +77,11 @@ public final class DiskReserve {
   @GuardedBy("lock")
   private int quietReviewsLeft;
 
-  /// Whether it was logged that moves wait, and they have not been admitted since.
-  private final AtomicBoolean isWaitReported = new AtomicBoolean();
+  /// The reviews left until the last refusal of a move no longer counts.
+  private final AtomicInteger waitReviewsLeft = new AtomicInteger();
 
-  /// The most bytes that a move has tried to append at once.
-  private final AtomicLong largestMove = new AtomicLong();
+  /// The size of that append, if it was refused for its size.
+  private volatile int waitingBytes;
 
   /// The last use, in enum order, that is currently rejected; null if none is.
   private volatile @Nullable Use refused;
@@ -82,7 +89,7 @@ public final class DiskReserve {
   /// Unlike [#refused], this stays set while appends are retried after the OS rejected a write.
   private volatile DirectoryState state = DirectoryState.HEALTHY;
 
-  /// The kinds of appends, in the order in which they are rejected as space runs out.
+  /// The kinds of appends and new logs, in the order in which they are rejected as space runs out.
   public enum Use {
     /// Records of a log that is being moved here, from another broker or directory.
     MOVED,
@@ -140,7 +147,7 @@ public final class DiskReserve {
     }
   }
 
-  /// Throws an exception if nothing may be appended for this use now.
+  /// Throws an exception if nothing may be written for this use now.
   public void admit(Use use) throws LogDirectoryFullException {
     if (!admits(use)) {
       throw use == Use.MOVED ? new LogDirectoryFullException(explanationForMoves()) : refusal();
@@ -150,29 +157,56 @@ public final class DiskReserve {
   public boolean admits(Use use) {
     lookIfDue();
     Use lastRefused = refused;
-    if (use == Use.MOVED && lastRefused != null && !isWaitReported.getAndSet(true)) {
-      LOG.warn("{}", explanationForMoves());
+    if (use == Use.MOVED && lastRefused != null) {
+      noteWaitingMove(0);
     }
     return lastRefused == null || use.compareTo(lastRefused) > 0;
   }
 
-  /// Announces an append of a move. Moves stop earlier if a single one could pass their limit by
-  /// far, as with a large `max.message.bytes` on a small disk.
-  public void noteMove(int bytes) {
-    if (bytes > largestMove.get()) {
-      largestMove.accumulateAndGet(bytes, Math::max);
-      nextCheck = 0;
+  /// Sets space aside for an append of a move, which closes the claim afterwards. Without that,
+  /// large batches from several leaders would pass the limit together. Empty if it has to wait.
+  public Optional<WrittenBytes.Claim> claimForMove(int bytes) {
+    if (!admits(Use.MOVED)) {
+      return Optional.empty();
+    }
+    WrittenBytes.Claim claim = written.claim(bytes);
+    if (!fits(claim)) {
+      look(false);
+    }
+    if (fits(claim)) {
+      return Optional.of(claim);
+    }
+    claim.close();
+    noteWaitingMove(bytes);
+    return Optional.empty();
+  }
+
+  /// Half of the way from the limit of moves to a purge is for the appends that cross the limit.
+  private boolean fits(WrittenBytes.Claim claim) {
+    long reserve = sizeInBytes();
+    return claim.totalAfter() <= totalWhenFull - moveLimit(reserve) + reserve / 8;
+  }
+
+  private void noteWaitingMove(int bytes) {
+    waitingBytes = bytes;
+    if (waitReviewsLeft.getAndSet(WAIT_REVIEWS) == 0) {
+      LOG.warn("{}", explanationForMoves());
     }
   }
 
-  /// Present from the first refusal of a move until there is space again.
+  /// Present if a move has been refused in the last seconds.
   public Optional<String> whyMovesWait() {
-    return isWaitReported.get() ? Optional.of(explanationForMoves()) : Optional.empty();
+    return waitReviewsLeft.get() > 0 ? Optional.of(explanationForMoves()) : Optional.empty();
   }
 
   /// The state of the directory with respect to free space, as of the last check.
   public DirectoryState state() {
     return state;
+  }
+
+  /// Counts a new file or directory, which takes a block however small it is.
+  public void noteCreated() {
+    written.add(BLOCK_BYTES);
   }
 
   /// Counts the bytes by which a log or the journal has grown.
@@ -183,6 +217,7 @@ public final class DiskReserve {
   /// Checks the free space. Called every second.
   public void review() {
     look(true);
+    waitReviewsLeft.updateAndGet(left -> Math.max(0, left - 1));
   }
 
   /// Notes that the OS has rejected a write. Returns the exception to throw for an append.
@@ -232,6 +267,7 @@ public final class DiskReserve {
       return;
     }
     space = now;
+    totalWhenFull = before + now.usableBytes();
     long reserve = bytes(configured, now.totalBytes());
     // Hysteresis: require a little more than the reserve, or the state would flap.
     long wanted = isReported ? reserve + reserve / 8 : reserve;
@@ -258,8 +294,8 @@ public final class DiskReserve {
     }
   }
 
-  private long moveLimit(long reserve) {
-    return 2 * reserve - reserve / 4 + Math.max(0, largestMove.get() - reserve / 8);
+  private static long moveLimit(long reserve) {
+    return 2 * reserve - reserve / 4;
   }
 
   @GuardedBy("lock")
@@ -273,9 +309,6 @@ public final class DiskReserve {
           case COPIED -> DirectoryState.NEARLY_FULL;
           case ESSENTIAL -> DirectoryState.FULL;
         };
-    if (nextRefused == null) {
-      isWaitReported.set(false);
-    }
     boolean isShort = state != DirectoryState.HEALTHY;
     if (isShort && !isReported) {
       LOG.error("{}", explanation());
@@ -292,10 +325,16 @@ public final class DiskReserve {
   private String explanationForMoves() {
     Disk.Space known = space;
     long limit = moveLimit(bytes(configured, known.totalBytes()));
-    return known.usableBytes() >= limit
-        ? explanation()
-        : "Moves to %s wait: it has %s left, and they leave %s for other records (disk.reserve.bytes). Free space there, or move the replicas elsewhere"
-            .formatted(path, megabytes(known.usableBytes()), megabytes(limit));
+    if (known.usableBytes() >= limit && state != DirectoryState.HEALTHY) {
+      return explanation();
+    }
+    long needed = waitingBytes;
+    return "Moves to %s wait: it has %s left, and they %sleave %s for other records (disk.reserve.bytes). Free space there, or move the replicas elsewhere"
+        .formatted(
+            path,
+            megabytes(known.usableBytes()),
+            needed < MEGABYTE ? "" : "need " + megabytes(needed) + " at once and ",
+            megabytes(limit));
   }
 
   private String explanation() {

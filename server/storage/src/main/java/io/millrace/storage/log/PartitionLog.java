@@ -295,12 +295,6 @@ public final class PartitionLog {
     return home.reserve().admits(areEssential ? DiskReserve.Use.ESSENTIAL : DiskReserve.Use.COPIED);
   }
 
-  /// The same for a replica that a reassignment is creating, which has to leave more.
-  public boolean admitsMovedRecords(int bytes) {
-    home.reserve().noteMove(bytes);
-    return home.reserve().admits(DiskReserve.Use.MOVED);
-  }
-
   /// Starts leading in `leaderEpoch`, and rejects appends of earlier epochs from now on. Returns
   /// the log end offset, at which the epoch begins. If records were lost, an empty batch covers the
   /// offsets that they may have had, so that these are never reused.

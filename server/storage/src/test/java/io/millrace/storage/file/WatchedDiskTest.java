@@ -73,6 +73,9 @@ final class WatchedDiskTest {
     if (type == ByteBuffer.class) {
       return ByteBuffer.allocate(1);
     }
+    if (type == Disk.OpenMode.class) {
+      return Disk.OpenMode.CREATE_NEW;
+    }
     return type.isPrimitive() && type != void.class
         ? Array.get(Array.newInstance(type, 1), 0)
         : null;

@@ -12,6 +12,7 @@ import io.millrace.storage.ConfigBuilder;
 import io.millrace.storage.FaultyDisk;
 import io.millrace.storage.Fixture;
 import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.directory.LogOpenings;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.log.AppendResult;
 import io.millrace.storage.log.LogDirectoryOptions;
@@ -101,7 +102,7 @@ final class DiskReserveTest {
         () -> {
           LogDirectory directory = open();
           PartitionLog log = log(directory, KEPT, false);
-          while (log.admitsMovedRecords(BATCH_BYTES)) {
+          while (admitsMove(log, BATCH_BYTES)) {
             produce(log);
           }
           assertThat(free()).isBetween(RESERVE * 8 / 5, RESERVE * 7 / 4);
@@ -114,25 +115,101 @@ final class DiskReserveTest {
           produce(log);
 
           host.disk().setCapacity(2 * CAPACITY);
-          host.clock().sleep(Duration.ofSeconds(3));
-          assertThat(log.admitsMovedRecords(BATCH_BYTES)).isTrue();
+          host.clock().sleep(Duration.ofSeconds(12));
+          assertThat(admitsMove(log, BATCH_BYTES)).isTrue();
           assertThat(reserve.whyMovesWait()).isEmpty();
           directory.close();
         });
   }
 
+  private static boolean admitsMove(PartitionLog log, int bytes) {
+    Optional<WrittenBytes.Claim> claim = log.home().reserve().claimForMove(bytes);
+    claim.ifPresent(WrittenBytes.Claim::close);
+    return claim.isPresent();
+  }
+
   @Test
-  void aMoveWaitsIfOneBatchWouldCauseAPurge() {
+  void largeBatchesWaitIfTheyWouldCauseAPurgeTogether() {
     run(
         () -> {
           LogDirectory directory = open();
           PartitionLog log = log(directory, KEPT, false);
-          while (free() > 2 * RESERVE) {
+          while (free() > 5 * RESERVE / 2) {
             produce(log);
           }
-          assertThat(log.admitsMovedRecords(BATCH_BYTES)).isTrue();
-          assertThat(log.admitsMovedRecords((int) RESERVE / 2)).isFalse();
-          assertThat(log.home().reserve().whyMovesWait()).get().asString().contains("leave 8 MB");
+          int large = 3_000_000;
+          DiskReserve reserve = log.home().reserve();
+          try (var _ = reserve.claimForMove(large).orElseThrow()) {
+            assertThat(admitsMove(log, large)).isFalse();
+            assertThat(reserve.whyMovesWait()).get().asString().contains("need 2 MB at once");
+            assertThat(admitsMove(log, BATCH_BYTES)).isTrue();
+          }
+          assertThat(admitsMove(log, large)).isTrue();
+          directory.close();
+        });
+  }
+
+  @Test
+  void newLogsStopAtTheLimitOfTheirUse() {
+    run(
+        () -> {
+          LogDirectory directory = open();
+          TopicPartition moved = new TopicPartition("moved", 0);
+          TopicPartition offsets = new TopicPartition("__consumer_offsets", 0);
+          fillHalf(log(directory, KEPT, false));
+
+          leave(3 * RESERVE / 2);
+          assertThatThrownBy(
+                  () ->
+                      LogOpenings.open(
+                          directory, moved, Fixture.TOPIC_ID, CONFIG, DiskReserve.Use.MOVED))
+              .hasMessageStartingWith("Moves to /data wait");
+          log(directory, YIELDING, false);
+
+          leave(RESERVE / 4);
+          assertThatThrownBy(() -> log(directory, moved, false))
+              .isInstanceOf(LogDirectoryFullException.class);
+          assertThat(host.disk().exists(PATH.resolve("moved-0"))).isFalse();
+          LogOpenings.open(directory, offsets, Fixture.TOPIC_ID, CONFIG, DiskReserve.Use.ESSENTIAL);
+          directory.close();
+
+          LogDirectory restarted =
+              LogDirectory.open(host, PATH, Fixture.OPTIONS.withReserveBytes(Optional.of(RESERVE)));
+          assertThat(log(restarted, KEPT, false).isOffline()).isFalse();
+          restarted.close();
+        });
+  }
+
+  private void fillHalf(PartitionLog log) throws IOException {
+    while (free() > CAPACITY / 2) {
+      produce(log);
+    }
+  }
+
+  private void leave(long freeBytes) throws InterruptedException {
+    host.disk().setCapacity(host.disk().usedBytes() + freeBytes);
+    host.clock().sleep(Duration.ofMillis(2_200));
+  }
+
+  @Test
+  void newLogsMakeACheckDueAlthoughTheyAreEmpty() {
+    run(
+        () -> {
+          LogDirectory directory = open();
+          fillHalf(log(directory, KEPT, false));
+          leave(RESERVE / 2 + 100_000);
+          host.disk().setCapacity(host.disk().usedBytes() + RESERVE / 4);
+          long before = host.clock().nanos();
+          assertThatThrownBy(
+                  () -> {
+                    for (int i = 0; i < 40; i++) {
+                      log(directory, new TopicPartition("many", i), false);
+                    }
+                  })
+              .isInstanceOf(LogDirectoryFullException.class);
+          assertThat(Duration.ofNanos(host.clock().nanos() - before))
+              .as("before the next review")
+              .isLessThan(Duration.ofMillis(500));
           directory.close();
         });
   }
@@ -157,7 +234,7 @@ final class DiskReserveTest {
           }
           while (!moving.isEmpty()) {
             for (PartitionLog log : List.copyOf(moving)) {
-              if (log.admitsMovedRecords(BATCH_BYTES)) {
+              if (admitsMove(log, BATCH_BYTES)) {
                 produce(log);
                 log.flush();
               } else {
