@@ -47,7 +47,7 @@ public final class DiskReserve {
   private static final int QUIET_REVIEWS = 10;
 
   /// A move that waits retries more often than once in this many reviews.
-  private static final int WAIT_REVIEWS = 10;
+  private static final int WAIT_REVIEWS = 30;
 
   private final Disk disk;
   private final Path path;

@@ -115,7 +115,7 @@ final class DiskReserveTest {
           produce(log);
 
           host.disk().setCapacity(2 * CAPACITY);
-          host.clock().sleep(Duration.ofSeconds(12));
+          host.clock().sleep(Duration.ofSeconds(32));
           assertThat(admitsMove(log, BATCH_BYTES)).isTrue();
           assertThat(reserve.whyMovesWait()).isEmpty();
           directory.close();
