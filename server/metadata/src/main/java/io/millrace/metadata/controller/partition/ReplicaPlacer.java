@@ -47,7 +47,10 @@ public final class ReplicaPlacer {
             .findFirst()
             .orElse(isActive);
     ring = interleaveRacks(staying.stream().filter(isPreferred).toList());
-    reserve = interleaveRacks(staying.stream().filter(isPreferred.negate()).toList());
+    reserve =
+        interleaveRacks(staying.stream().filter(isPreferred.negate()).toList()).stream()
+            .sorted(Comparator.comparing(hasOnlyBadDisks::test))
+            .toList();
     draining = brokers.size() - staying.size();
   }
 
