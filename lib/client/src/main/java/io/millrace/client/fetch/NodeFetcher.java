@@ -22,8 +22,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -229,13 +231,15 @@ final class NodeFetcher implements Closeable {
 
   private void take(FetchResponse response) {
     Map<PartitionFeed, PartitionData> answers = new LinkedHashMap<>();
-    List<PartitionFeed> named = session.named();
+    Set<PartitionFeed> named = new LinkedHashSet<>(session.named());
     for (FetchResponse.FetchableTopicResponse topic : response.responses()) {
       String name = session.name(topic);
       for (PartitionData data : topic.partitions()) {
         PartitionFeed feed = session.feed(new TopicPartition(name, data.partitionIndex()));
         if (feed != null && data.errorCode() == ErrorCode.NONE.code()) {
           answers.put(feed, data);
+          // The retry after an error is not listed again, because the session still has it.
+          named.add(feed);
         } else if (feed != null) {
           named.remove(feed);
           refuse(feed, data);
