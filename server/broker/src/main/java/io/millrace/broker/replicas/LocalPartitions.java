@@ -609,7 +609,7 @@ public final class LocalPartitions implements ImageListener {
       if (!awaitingSpace.isEmpty()) {
         loggedFailures.add(name);
       }
-      awaitingSpace.put(name, () -> home.isFailed() || home.home().reserve().admits(use));
+      awaitingSpace.put(name, () -> !home.responds() || home.home().reserve().admits(use));
       throw e;
     }
   }

@@ -149,6 +149,12 @@ class LocalPartitionsTest {
     reported.clear();
   }
 
+  /// The directory checks its free space every second.
+  private void makeRoom() {
+    host.disk().setCapacity(1L << 40);
+    simulation.runFor(Duration.ofSeconds(2));
+  }
+
   @Test
   void anotherReplicaLeadsWhileThereIsNoRoomForTheLog() {
     host.disk().setCapacity(host.disk().usedBytes());
@@ -156,7 +162,7 @@ class LocalPartitionsTest {
     awaitReport();
     announce(change().isr(List.of(2)).leader(2).build());
     assertThat(partitions.findFollowed(NAME)).isEmpty();
-    host.disk().setCapacity(1L << 40);
+    makeRoom();
     announce();
     assertThat(partitions.findFollowed(NAME)).isPresent();
   }
@@ -191,7 +197,7 @@ class LocalPartitionsTest {
             .directories(List.of(directory.asUnusable(), new Uuid(8, 8)))
             .build());
     assertThat(local.hasWorkToRetry()).isTrue();
-    host.disk().setCapacity(1L << 40);
+    makeRoom();
     announce();
     awaitReport(directory);
     assertThat(local.hasWorkToRetry()).isFalse();
