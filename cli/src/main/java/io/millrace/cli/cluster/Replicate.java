@@ -36,11 +36,12 @@ final class Replicate extends AdminCommand {
     }
     Reassignments reassignments = new Reassignments(client, true);
     WaitingMoves waiting = new WaitingMoves(client, err());
+    Set<Integer> full = waiting.fullBrokers();
     int before = -1;
     // Brokers that are missing at first are reported at once. Later they may only be restarting.
-    for (ReplicatePlan plan = plan(client, reassignments);
+    for (ReplicatePlan plan = plan(client, reassignments, full);
         plan.lacking() > 0;
-        plan = retries().get(() -> plan(client, reassignments))) {
+        plan = retries().get(() -> plan(client, reassignments, full))) {
       if (plan.lacking() != before) {
         out.printf("%d partitions have fewer than %d replicas in sync%n", plan.lacking(), factor);
         out.flush();
@@ -55,8 +56,8 @@ final class Replicate extends AdminCommand {
     out.printf("every partition has at least %d replicas in sync%n", factor);
   }
 
-  private ReplicatePlan plan(ClusterOperations client, Reassignments reassignments)
-      throws IOException {
+  private ReplicatePlan plan(
+      ClusterOperations client, Reassignments reassignments, Set<Integer> full) throws IOException {
     DescribeClusterResponse cluster = client.cluster();
     long running = cluster.brokers().stream().filter(each -> !each.isFenced()).count();
     if (running < factor) {
@@ -66,7 +67,7 @@ final class Replicate extends AdminCommand {
     Set<TopicPartition> inProgress = reassignments.inProgress();
     ReplicatePlan plan =
         new ReplicatePlan(
-            factor, cluster.brokers(), client.topics(), inProgress, reassignments.moves());
+            factor, cluster.brokers(), client.topics(), inProgress, reassignments.moves(), full);
     if (plan.needsMoreBrokers()) {
       throw new IOException(
           "only %d running brokers are not draining, which is too few for %d replicas: add a broker, or cancel the drain"

@@ -30,20 +30,32 @@ final class ReplicatePlan {
   private int waiting;
   private boolean needsMoreBrokers;
 
-  /// @param factor how many replicas each partition is to have at least
-  /// @param inProgress partitions that are being reassigned, which are left alone
-  /// @param moves the replicas that these gain and lose
   ReplicatePlan(
       int factor,
       Collection<DescribeClusterBroker> brokers,
       List<DescribeTopicPartitionsResponseTopic> topics,
       Set<TopicPartition> inProgress,
       Map<TopicPartition, OngoingPartitionReassignment> moves) {
+    this(factor, brokers, topics, inProgress, moves, Set.of());
+  }
+
+  /// @param factor how many replicas each partition is to have at least
+  /// @param inProgress partitions that are being reassigned, which are left alone
+  /// @param moves the replicas that these gain and lose
+  /// @param full brokers that get replicas only if there are too few others
+  ReplicatePlan(
+      int factor,
+      Collection<DescribeClusterBroker> brokers,
+      List<DescribeTopicPartitionsResponseTopic> topics,
+      Set<TopicPartition> inProgress,
+      Map<TopicPartition, OngoingPartitionReassignment> moves,
+      Set<Integer> full) {
     this.moves = moves;
     this.factor = factor;
     this.staying = brokers.stream().filter(Successors::takesReplicas).count();
     this.inProgress = inProgress;
     this.successors = new Successors(brokers, topics);
+    successors.avoid(full);
     brokers.stream()
         .filter(broker -> !broker.isFenced())
         .forEach(broker -> running.add(broker.brokerId()));

@@ -18,6 +18,8 @@ import java.util.Set;
 final class Successors {
   private final List<DescribeClusterBroker> brokers;
 
+  private final Set<Integer> full = new HashSet<>();
+
   /// The replica count of each broker, including planned replicas.
   private final Map<Integer, Integer> loads = new HashMap<>();
 
@@ -40,6 +42,11 @@ final class Successors {
         && BrokerMode.forId(broker.mode()).filter(BrokerMode::isLeaving).isEmpty();
   }
 
+  /// From now on, chooses these brokers only if there is no other.
+  void avoid(Set<Integer> fullBrokers) {
+    full.addAll(fullBrokers);
+  }
+
   private void count(int broker) {
     loads.merge(broker, 1, Integer::sum);
   }
@@ -55,7 +62,8 @@ final class Successors {
             .filter(broker -> !holders.contains(broker.brokerId()))
             .min(
                 Comparator.<DescribeClusterBroker, Boolean>comparing(
-                        broker -> racks.contains(rack(broker)))
+                        broker -> full.contains(broker.brokerId()))
+                    .thenComparing(broker -> racks.contains(rack(broker)))
                     .thenComparing(broker -> loads.getOrDefault(broker.brokerId(), 0)))
             .map(DescribeClusterBroker::brokerId);
     chosen.ifPresent(this::count);

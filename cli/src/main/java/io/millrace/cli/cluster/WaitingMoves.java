@@ -5,6 +5,7 @@ import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.message.DescribeClusterResponse.DescribeClusterBroker;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
 import io.millrace.protocol.message.DescribeLogDirsResponse.DescribeLogDirsResult;
+import io.millrace.protocol.message.ErrorCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Tells a user who waits for moves that a broker has stopped them for lack of space.
+/// Finds the brokers that stop moves for lack of space, and names them to a user who waits.
 final class WaitingMoves {
   /// A response lists every log of its broker, so it is not fetched at each poll.
   private static final int POLLS_PER_CHECK = 10;
@@ -39,6 +40,33 @@ final class WaitingMoves {
         .findFirst();
   }
 
+  /// The brokers that say that none of their directories can take a move.
+  Set<Integer> fullBrokers() throws IOException {
+    Set<Integer> full = new HashSet<>();
+    for (DescribeClusterBroker broker : client.cluster().brokers()) {
+      try {
+        List<DescribeLogDirsResult> all =
+            broker.isFenced() ? List.of() : directoriesOf(broker).results();
+        if (!all.isEmpty() && all.stream().noneMatch(WaitingMoves::takesMoves)) {
+          full.add(broker.brokerId());
+        }
+      } catch (IOException _) {
+        // The broker itself stops the moves that it has no space for.
+      }
+    }
+    return full;
+  }
+
+  private static boolean takesMoves(DescribeLogDirsResult directory) {
+    return directory.errorCode() == ErrorCode.NONE.code()
+        && directory.impairment().isEmpty()
+        && directory.waitingMoves().isEmpty();
+  }
+
+  private DescribeLogDirsResponse directoriesOf(DescribeClusterBroker broker) throws IOException {
+    return client.logDirectories(new Net.Endpoint(broker.host(), broker.port()), TIMEOUT);
+  }
+
   /// Called at each poll. Names each broker once.
   void poll() {
     if (++polls % POLLS_PER_CHECK != 0) {
@@ -52,8 +80,7 @@ final class WaitingMoves {
       for (DescribeClusterBroker broker : client.cluster().brokers()) {
         int id = broker.brokerId();
         if (targets.contains(id) && !broker.isFenced() && !reported.contains(id)) {
-          reasonIn(client.logDirectories(new Net.Endpoint(broker.host(), broker.port()), TIMEOUT))
-              .ifPresent(reason -> report(id, reason));
+          reasonIn(directoriesOf(broker)).ifPresent(reason -> report(id, reason));
         }
       }
     } catch (IOException _) {

@@ -119,6 +119,19 @@ final class PlacementPlansTest {
   }
 
   @Test
+  void aFullBrokerGetsAReplicaOnlyIfNoOtherCan() {
+    List.of(1, 2, 3).forEach(id -> brokers.add(broker(id, null).build()));
+    var topics = List.of(topic(List.of(1)));
+
+    assertThat(new ReplicatePlan(2, brokers, topics, Set.of(), Map.of(), Set.of(2)).targets())
+        .extracting(Reassignments.Target::replicas)
+        .containsExactly(List.of(1, 3));
+    assertThat(new ReplicatePlan(3, brokers, topics, Set.of(), Map.of(), Set.of(2)).targets())
+        .extracting(Reassignments.Target::replicas)
+        .containsExactly(List.of(1, 3, 2));
+  }
+
+  @Test
   void aDrainIsInTheWayOnlyOfNewReplicas() {
     brokers.add(broker(1, null).build());
     brokers.add(broker(2, null).mode(BrokerMode.DRAINING.id()).build());
