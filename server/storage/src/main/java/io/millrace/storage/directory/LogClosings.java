@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +21,7 @@ final class LogClosings {
 
   private final LogHome home;
   private final Map<TopicPartition, CheckpointedLog> closed = new ConcurrentSkipListMap<>();
+  private final AtomicBoolean isFullReported = new AtomicBoolean();
 
   private LogClosings(LogHome home) {
     this.home = home;
@@ -44,7 +46,9 @@ final class LogClosings {
     try {
       closed.put(log.partition(), log.close());
     } catch (DiskFullException e) {
-      LOG.warn("{}; the next start may take longer", e.getMessage());
+      if (!isFullReported.getAndSet(true)) {
+        LOG.warn("{}; the next start may take longer", e.getMessage());
+      }
       log.abandon();
     }
   }

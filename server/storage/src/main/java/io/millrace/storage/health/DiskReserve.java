@@ -163,6 +163,18 @@ public final class DiskReserve {
     return lastRefused == null || use.compareTo(lastRefused) > 0;
   }
 
+  /// Throws an exception if only the last sixteenth is free. For the small files that a checkpoint
+  /// writes in each log: thousands of them would leave nothing for the metadata.
+  public void admitLogFiles() throws LogDirectoryFullException {
+    lookIfDue();
+    if (space.usableBytes() < sizeInBytes() / 8) {
+      look(false); // The limit is near, or a deletion has just freed space.
+    }
+    if (space.usableBytes() < sizeInBytes() / 16) {
+      throw refusal();
+    }
+  }
+
   /// Sets space aside for an append of a move, which closes the claim afterwards. Without that,
   /// large batches from several leaders would pass the limit together. Empty if it has to wait.
   public Optional<WrittenBytes.Claim> claimForMove(int bytes) {

@@ -503,6 +503,9 @@ public final class LogState implements LogView {
   CheckpointedLog checkpoint(TopicPartition partition, Uuid topicId, boolean isClosing)
       throws IOException {
     Segment active = segments.active();
+    if (isClosing || haveEpochsChanged || active.hasPendingIndexEntries()) {
+      reserve.admitLogFiles();
+    }
     active.writeIndexes();
     if (isClosing || snapshots.isDue()) {
       snapshots.write(producers, endOffset, this::isPinned);

@@ -154,6 +154,11 @@ public final class IndexFile {
     tail.count++;
   }
 
+  boolean hasPending() {
+    Tail current = tail;
+    return current.count > current.first;
+  }
+
   /// Writes the entries that are only in memory to the file, and frees the memory.
   public void writePending() throws IOException {
     Tail current = tail;
