@@ -114,7 +114,9 @@ public final class TestJvm implements TestExecutionListener {
       }
       case ABORTED -> {
         Throwable reason = result.getThrowable().orElseGet(Throwable::new);
-        if (hasAssertion(reason, Collections.newSetFromMap(new IdentityHashMap<>()))) {
+        // Its cause does not count: AssertJ puts the unmet assumption there.
+        Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        if (Stream.of(reason.getSuppressed()).anyMatch(each -> hasAssertion(each, seen))) {
           fail(millis, name(test), stackTrace(reason));
         } else {
           executionSkipped(test, Objects.requireNonNullElse(reason.getMessage(), ""));

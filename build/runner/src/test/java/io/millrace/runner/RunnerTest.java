@@ -107,6 +107,7 @@ final class RunnerTest {
         "@Test void starts() throws Exception { Thread.ofVirtual().name('other').start(() -> { var e = new IllegalStateException(); e.addSuppressed(new AssertionError('no luck')); throw e; }).join(); }"
             + " @TestFactory java.util.List<DynamicTest> none() { return java.util.List.of(); }"
             + " @Test void aborts() throws Exception { try (AutoCloseable c = () -> Assertions.fail()) { Assumptions.abort(); } }"
+            + " @Test void assumes() { throw new org.opentest4j.TestAbortedException('unmet', new AssertionError()); }"
             + " @TestFactory DynamicTest one() { return DynamicTest.dynamicTest('made', () -> {}); }");
     assertThat(run("default").output)
         .contains(
@@ -114,7 +115,7 @@ final class RunnerTest {
             "OneTest#none",
             "It has made no tests",
             "OneTest#aborts",
-            "5 tests, 3 failed");
+            "6 tests, 3 failed and 1 skipped");
   }
 
   @Test
