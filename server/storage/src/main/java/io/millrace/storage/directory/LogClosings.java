@@ -45,11 +45,18 @@ final class LogClosings {
     }
     try {
       closed.put(log.partition(), log.close());
-    } catch (DiskFullException e) {
-      if (!isFullReported.getAndSet(true)) {
-        LOG.warn("{}; the next start may take longer", e.getMessage());
+      if (!home.reserve().logFiles().admitsOptional()) {
+        reportFull(home.reserve().refusal());
       }
+    } catch (DiskFullException e) {
+      reportFull(e);
       log.abandon();
+    }
+  }
+
+  private void reportFull(DiskFullException reason) {
+    if (!isFullReported.getAndSet(true)) {
+      LOG.warn("{}; the next start may take longer", reason.getMessage());
     }
   }
 }

@@ -96,11 +96,12 @@ public final class LogDirectory implements Closeable {
 
   private volatile boolean requiresReplicas;
 
-  /// The host as the logs see it, and the layer of its disk that counts calls.
-  private record Disks(Host host, WatchedDisk watched) {
-    static Disks of(Host node, OpenFiles openFiles) {
+  /// The host as the logs see it, and the layers of its disk that count calls and limit writes.
+  private record Disks(Host host, WatchedDisk watched, LimitedDisk limited) {
+    static Disks of(Host node, Path path, OpenFiles openFiles) {
       WatchedDisk watched = new WatchedDisk(node.disk(), node.tasks());
-      return new Disks(node.with(new CachingDisk(watched, openFiles)), watched);
+      LimitedDisk limited = new LimitedDisk(watched, path);
+      return new Disks(node.with(new CachingDisk(limited, openFiles)), watched, limited);
     }
   }
 
@@ -124,17 +125,21 @@ public final class LogDirectory implements Closeable {
     DirectoryFailure failure = new DirectoryFailure(path, host.tasks());
     disks.watched().onFailedForce(failure::happen);
     DurableNames names = new DurableNames(disk, path);
+    DiskReserve reserve =
+        new DiskReserve(
+            disk, path, options.space().reserveBytes(), options.budgets().writtenBytes());
     this.checkpoints =
         new Checkpoints(
-            disk, path, failure, checkpoint, this::addOpenLogs, new StartOffsetCopies(disk, path));
-    DirectoryHealth health =
-        new DirectoryHealth(
+            disk,
             path,
             failure,
-            new DiskReserve(
-                disk, path, options.space().reserveBytes(), options.budgets().writtenBytes()),
-            new DamageReports(host.clock()));
-    disks.watched().onCreation(health.reserve()::noteCreated);
+            checkpoint,
+            this::addOpenLogs,
+            new StartOffsetCopies(disk, path, reserve));
+    DirectoryHealth health =
+        new DirectoryHealth(path, failure, reserve, new DamageReports(host.clock()));
+    disks.watched().onCreation(reserve::noteCreated);
+    disks.limited().limitBy(reserve);
     this.home =
         new LogHome(
             host,
@@ -192,7 +197,7 @@ public final class LogDirectory implements Closeable {
       Host node, Path path, LogDirectoryOptions given, boolean needsRoom, List<Path> all)
       throws IOException {
     LogDirectoryOptions options = given.withBudgets();
-    Disks disks = Disks.of(node, options.budgets().openFiles());
+    Disks disks = Disks.of(node, path, options.budgets().openFiles());
     Host host = disks.host();
     Disk disk = host.disk();
     Disk.Lock held = DirectoryLock.take(disk, path);

@@ -5,6 +5,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.checkpoint.CheckpointedLog;
 import io.millrace.storage.checkpoint.Checkpoints;
 import io.millrace.storage.checkpoint.StartOffset;
+import io.millrace.storage.health.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class StartOffsetCopies implements Checkpoints.Copy {
   private final Disk disk;
   private final Path directory;
+  private final DiskReserve reserve;
 
   /// The content of Kafka's file; null until it has been read.
   private @Nullable Map<TopicPartition, Long> written;
@@ -26,7 +28,8 @@ final class StartOffsetCopies implements Checkpoints.Copy {
   /// The [StartOffset] of each log that this process has seen with one.
   private final Map<TopicPartition, Long> own = new HashMap<>();
 
-  StartOffsetCopies(Disk disk, Path directory) {
+  StartOffsetCopies(Disk disk, Path directory, DiskReserve reserve) {
+    this.reserve = reserve;
     this.disk = disk;
     this.directory = directory;
   }
@@ -39,6 +42,7 @@ final class StartOffsetCopies implements Checkpoints.Copy {
               .orElse(Map.of());
     }
     SortedMap<TopicPartition, Long> starts = new TreeMap<>();
+    boolean isComplete = true;
     for (CheckpointedLog log : logs) {
       long start = log.offsets().start();
       boolean hasDeleted =
@@ -47,7 +51,7 @@ final class StartOffsetCopies implements Checkpoints.Copy {
         starts.put(log.partition(), start);
       }
       if (hasDeleted || written.containsKey(log.partition()) || own.containsKey(log.partition())) {
-        updateOwn(log.partition(), start, hasDeleted);
+        isComplete &= updateOwn(log.partition(), start, hasDeleted);
       }
     }
     own.keySet().retainAll(starts.keySet());
@@ -55,9 +59,13 @@ final class StartOffsetCopies implements Checkpoints.Copy {
       OffsetCheckpoint.write(disk, directory, OffsetCheckpoint.LOG_START_OFFSETS, starts);
       written = starts;
     }
+    if (!isComplete) {
+      throw reserve.refusal();
+    }
   }
 
-  private void updateOwn(TopicPartition partition, long start, boolean hasDeleted)
+  /// Returns false if the file has to wait for space.
+  private boolean updateOwn(TopicPartition partition, long start, boolean hasDeleted)
       throws IOException {
     Path log = directory.resolve(partition.toString());
     Long known = own.get(partition);
@@ -66,8 +74,13 @@ final class StartOffsetCopies implements Checkpoints.Copy {
       StartOffset.forget(disk, log);
     }
     if (hasDeleted && before != start) {
+      if (!reserve.logFiles().admitsOptional()) {
+        own.put(partition, before > start ? 0 : before);
+        return false;
+      }
       StartOffset.write(disk, log, start);
     }
     own.put(partition, start);
+    return true;
   }
 }

@@ -53,6 +53,7 @@ public final class DiskReserve {
   private final Path path;
   private final Optional<Long> configured;
   private final WrittenBytes written;
+  private final LogFileLimit logFiles = new LogFileLimit(this);
   private final ReentrantLock lock = new ReentrantLock();
 
   /// The total of [#written] at which the next check is due.
@@ -163,16 +164,18 @@ public final class DiskReserve {
     return lastRefused == null || use.compareTo(lastRefused) > 0;
   }
 
-  /// Throws an exception if only the last sixteenth is free. For the small files that a checkpoint
-  /// writes in each log: thousands of them would leave nothing for the metadata.
-  public void admitLogFiles() throws LogDirectoryFullException {
+  public LogFileLimit logFiles() {
+    return logFiles;
+  }
+
+  /// Whether this share of the reserve stays free after `bytes` are written. If the space is
+  /// unknown, the write will tell.
+  boolean keepsFree(double share, long bytes) {
     lookIfDue();
-    if (space.usableBytes() < sizeInBytes() / 8) {
-      look(false); // The limit is near, or a deletion has just freed space.
+    if (space.usableBytes() - bytes < sizeInBytes() / 8) {
+      look(false); // The end is near, or a deletion has just freed space.
     }
-    if (space.usableBytes() < sizeInBytes() / 16) {
-      throw refusal();
-    }
+    return space.totalBytes() == 0 || space.usableBytes() - bytes >= sizeInBytes() * share;
   }
 
   /// Sets space aside for an append of a move, which closes the claim afterwards. Without that,
@@ -330,7 +333,8 @@ public final class DiskReserve {
     isReported = isShort;
   }
 
-  private LogDirectoryFullException refusal() {
+  /// Returns the exception for a write that the reserve does not admit.
+  public LogDirectoryFullException refusal() {
     return new LogDirectoryFullException(explanation());
   }
 

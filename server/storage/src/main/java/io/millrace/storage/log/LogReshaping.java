@@ -146,7 +146,8 @@ public final class LogReshaping {
             guarded.ifOpen(
                 state -> {
                   if (snapshot.isPresent()) {
-                    startSnapshot.write(start, snapshot.get());
+                    long freedBytes = state.segments().first().sizeInBytes();
+                    startSnapshot.write(start, snapshot.get(), freedBytes);
                   }
                   LogRetention.deleteBelow(state, home, start);
                   startSnapshot.removeBelow(start);

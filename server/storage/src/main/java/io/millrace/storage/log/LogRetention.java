@@ -3,6 +3,7 @@ package io.millrace.storage.log;
 import io.millrace.host.DiskFullException;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.health.LogDirectoryFailedException;
+import io.millrace.storage.health.LogFileLimit;
 import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
@@ -68,7 +69,12 @@ public final class LogRetention {
   private static int seal(LogState state, LogHome home, int count, long nowMs)
       throws LogDirectoryFailedException {
     try {
-      return count == state.segments().count() && !tryRoll(state, nowMs) ? count - 1 : count;
+      if (count == state.segments().count()) {
+        state.rollToDelete(nowMs);
+      }
+      return count;
+    } catch (DiskFullException e) {
+      return count - 1;
     } catch (IOException e) {
       throw home.failure().happen(e);
     }
@@ -142,9 +148,12 @@ public final class LogRetention {
         && nowMs - active.createdMs() > Math.min(ms, MIN_MS_TO_ROLL);
   }
 
-  /// Rolls the active segment if it has records and there is space.
+  /// Rolls the active segment if it has records and there is space. A large one does not wait for
+  /// space, because its compaction or upload may free more than the roll takes.
   static void roll(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
-    if (state.segments().active().sizeInBytes() > 0
+    int bytes = state.segments().active().sizeInBytes();
+    if (bytes > 0
+        && (bytes >= LogFileLimit.LARGE_SEGMENT_BYTES || home.reserve().logFiles().admitsOptional())
         && home.segments().allowsEarlyRoll(state.segments().count())) {
       rollBeyondBudget(state, home, nowMs);
     }

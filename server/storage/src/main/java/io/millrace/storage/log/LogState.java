@@ -314,6 +314,13 @@ public final class LogState implements LogView {
     flush.request(next);
   }
 
+  /// Rolls the active segment because it is about to be deleted.
+  void rollToDelete(long nowMs) throws IOException {
+    reserve
+        .logFiles()
+        .whileFreeing(path, segments.active().sizeInBytes(), () -> roll(endOffset, nowMs));
+  }
+
   /// Any segment of a tiered log may become the first, which needs a [StartSnapshot].
   private boolean isPinned(long snapshotOffset) {
     return remote.get() != null
@@ -502,18 +509,8 @@ public final class LogState implements LogView {
   /// read.
   CheckpointedLog checkpoint(TopicPartition partition, Uuid topicId, boolean isClosing)
       throws IOException {
-    Segment active = segments.active();
-    if (isClosing || haveEpochsChanged || active.hasPendingIndexEntries()) {
-      reserve.admitLogFiles();
-    }
-    active.writeIndexes();
-    if (isClosing || snapshots.isDue()) {
-      snapshots.write(producers, endOffset, this::isPinned);
-    }
-    if (haveEpochsChanged) {
-      Path file = path.resolve(LogNames.LEADER_EPOCHS);
-      SmallFile.replaceLazily(host.disk(), file, epochs.toText());
-      haveEpochsChanged = false;
+    if (reserve.logFiles().admitsOptional()) {
+      writeFiles(isClosing);
     }
     FlushPoint point = flush.point();
     List<SegmentState> durable = new ArrayList<>();
@@ -532,6 +529,22 @@ public final class LogState implements LogView {
         snapshots.lastOffset(),
         durable,
         epochs);
+  }
+
+  /// These files are not forced, so recovery copes without them.
+  private void writeFiles(boolean isClosing) throws IOException {
+    try {
+      segments.active().writeIndexes();
+      if (isClosing || snapshots.isDue()) {
+        snapshots.write(producers, endOffset, this::isPinned);
+      }
+      if (haveEpochsChanged) {
+        SmallFile.replaceLazily(host.disk(), path.resolve(LogNames.LEADER_EPOCHS), epochs.toText());
+        haveEpochsChanged = false;
+      }
+    } catch (DiskFullException e) {
+      // Deletions wait for the checkpoint, so it must succeed. The next one tries again.
+    }
   }
 
   @Override

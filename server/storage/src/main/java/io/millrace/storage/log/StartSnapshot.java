@@ -95,9 +95,14 @@ record StartSnapshot(LogHome home, Path path, GuardedState guarded) {
   }
 
   /// Stores what [#prepare] has returned. A full disk must not keep segments from being deleted.
-  void write(long offset, ByteBuffer content) throws IOException {
+  void write(long offset, ByteBuffer content, long freedBytes) throws IOException {
     try {
-      SmallFile.replace(disk(), ProducerSnapshot.path(path, offset), content);
+      home.reserve()
+          .logFiles()
+          .whileFreeing(
+              path,
+              freedBytes,
+              () -> SmallFile.replace(disk(), ProducerSnapshot.path(path, offset), content));
     } catch (DiskFullException e) {
       LOG.warn("{} has no space for the producer state at offset {}", path, offset);
     }

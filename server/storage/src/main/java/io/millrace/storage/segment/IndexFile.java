@@ -154,11 +154,6 @@ public final class IndexFile {
     tail.count++;
   }
 
-  boolean hasPending() {
-    Tail current = tail;
-    return current.count > current.first;
-  }
-
   /// Writes the entries that are only in memory to the file, and frees the memory.
   public void writePending() throws IOException {
     Tail current = tail;

@@ -411,13 +411,6 @@ public final class Segment {
     transactionIndex.file().writePending();
   }
 
-  /// Whether [#writeIndexes] has anything to write.
-  public boolean hasPendingIndexEntries() {
-    return offsetIndex.file().hasPending()
-        || timeIndex.file().hasPending()
-        || transactionIndex.file().hasPending();
-  }
-
   /// Makes the content durable, and the indexes of a sealed segment too.
   public void force(boolean isSealed) throws IOException {
     file.force();

@@ -180,22 +180,6 @@ final class DiskReserveTest {
         });
   }
 
-  @Test
-  void aCheckpointLeavesTheLastSixteenthToTheMetadata() {
-    run(
-        () -> {
-          LogDirectory directory = open();
-          PartitionLog log = log(directory, KEPT, false);
-          fillHalf(log);
-          leave(RESERVE / 20);
-          assertThatThrownBy(log::checkpoint).isInstanceOf(LogDirectoryFullException.class);
-
-          host.disk().setCapacity(CAPACITY);
-          assertThat(log.checkpoint()).isPresent();
-          directory.close();
-        });
-  }
-
   private void fillHalf(PartitionLog log) throws IOException {
     while (free() > CAPACITY / 2) {
       produce(log);
