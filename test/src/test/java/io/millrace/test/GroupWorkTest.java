@@ -180,7 +180,7 @@ final class GroupWorkTest {
     }
   }
 
-  /// Older clusters apply a deleted topic's offsets to the recreated topic.
+  /// Without an offset, the next owner might start at the end.
   @Test
   void whoGivesBackATopicThatWasMadeAnewHasTheNextOwnerBeginAtItsStart() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
@@ -196,7 +196,6 @@ final class GroupWorkTest {
                 }))) {
       begun.await();
       makeNewsAnew();
-      broker.client().admin().groups().seek("readers", Map.of(NEWS, 5L));
       Thread giving = Thread.ofPlatform().start(() -> work.revoked(Set.of(NEWS)));
       while (!work.partitions().isEmpty()) {
         Thread.onSpinWait();

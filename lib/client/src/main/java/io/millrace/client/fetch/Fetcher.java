@@ -203,7 +203,9 @@ public final class Fetcher implements Closeable {
   }
 
   private void reportMissingLeader(PartitionFeed feed) {
-    if (!feed.isClosed() && cluster.metadata().view().leader(feed.partition()) == null) {
+    ClusterView view = cluster.metadata().view();
+    if (!feed.isClosed() && view.leader(feed.partition()) == null) {
+      feed.noteLeaderless(view.topicId(feed.partition().topic()));
       feed.retries(cluster.observation()).retry("it has no leader, or does not exist", null);
     }
   }

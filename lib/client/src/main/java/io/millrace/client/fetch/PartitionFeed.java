@@ -20,7 +20,7 @@ public final class PartitionFeed {
   @GuardedBy("lock")
   private FetchPosition fetchPosition;
 
-  /// Whether a broker has confirmed the current topic id.
+  /// Whether the position is known to belong to the current topic id.
   @GuardedBy("lock")
   private boolean isConfirmed;
 
@@ -28,6 +28,8 @@ public final class PartitionFeed {
   /// topic id. Brokers learn of changes at different times, so the old id may reappear.
   @GuardedBy("lock")
   private @Nullable FetchPosition before;
+
+  private volatile Uuid firstTopic = Uuid.ZERO;
 
   @GuardedBy("lock")
   private long held;
@@ -83,6 +85,11 @@ public final class PartitionFeed {
     return fetchPosition().topic;
   }
 
+  /// Returns the id that the topic had when fetching began; zero while unknown.
+  public Uuid firstTopic() {
+    return firstTopic;
+  }
+
   FetchPosition fetchPosition() {
     lock.lock();
     try {
@@ -111,6 +118,23 @@ public final class PartitionFeed {
         isConfirmed = false;
       } else {
         fetchPosition = new FetchPosition(topic, fetchPosition.position, fetchPosition.epoch);
+      }
+      if (firstTopic.isZero()) {
+        firstTopic = topic;
+        isConfirmed = sink.isBoundToFirstTopic();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Notes that the partition has no leader, which could confirm the id. A topic that replaces this
+  /// one in the meantime must not be read from the same position.
+  void noteLeaderless(Uuid topic) {
+    lock.lock();
+    try {
+      if (before == null && !topic.isZero() && topic.equals(fetchPosition.topic)) {
+        isConfirmed = true;
       }
     } finally {
       lock.unlock();

@@ -15,6 +15,12 @@ public interface Sink {
   /// the feed is closed.
   default void renewed(PartitionFeed feed) {}
 
+  /// Whether the start position holds only for the first topic id that the feed learns. Otherwise
+  /// the id may still change until a broker confirms it, because cached metadata can be stale.
+  default boolean isBoundToFirstTopic() {
+    return false;
+  }
+
   /// The topic was deleted. Fetching resumes if it is recreated, unless the feed is closed. May be
   /// called several times.
   default void gone(PartitionFeed feed) {}

@@ -2,7 +2,6 @@ package io.millrace.client.internal.group;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.millrace.client.cluster.Cluster;
-import io.millrace.client.cluster.ClusterView;
 import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.RetryTracker;
@@ -10,7 +9,6 @@ import io.millrace.client.observe.ClientEvent;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Deadline;
 import io.millrace.host.Tasks;
-import io.millrace.protocol.ByTopic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
@@ -56,6 +54,10 @@ public final class ConsumerMember implements Membership {
   /// The partitions that this member owns.
   @GuardedBy("lock")
   private final Set<TopicPartition> owned = new TreeSet<>();
+
+  /// The same partitions, with the topic ids under which they were assigned.
+  @GuardedBy("lock")
+  private List<Part> ownedParts = List.of();
 
   /// The target assignment; null if it has not changed.
   @GuardedBy("lock")
@@ -119,6 +121,18 @@ public final class ConsumerMember implements Membership {
     lock.lock();
     try {
       return new Member(memberId, epoch);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public boolean owns(TopicPartition partition, Uuid topic) {
+    lock.lock();
+    try {
+      return ownedParts.stream()
+          .anyMatch(
+              part -> part.topic.equals(topic) && part.partitions.contains(partition.partition()));
     } finally {
       lock.unlock();
     }
@@ -259,13 +273,11 @@ public final class ConsumerMember implements Membership {
     if (epoch == NOT_JOINED) {
       return List.of();
     }
-    ClusterView view = cluster.metadata().view();
-    List<TopicPartition> known =
-        owned.stream().filter(partition -> view.topic(partition.topic()) != null).toList();
-    return ByTopic.indexes(
-        known,
-        (topic, partitions) ->
-            TopicPartitions.builder().topicId(view.topicId(topic)).partitions(partitions).build());
+    return ownedParts.stream()
+        .map(
+            part ->
+                TopicPartitions.builder().topicId(part.topic).partitions(part.partitions).build())
+        .toList();
   }
 
   private void accept(ConsumerGroupHeartbeatResponse response) {
@@ -361,7 +373,7 @@ public final class ConsumerMember implements Membership {
           release(news.before);
         }
         if (news.target != null) {
-          take(news.isLost ? Set.of() : news.before, resolve(news.target));
+          take(news.isLost ? Set.of() : news.before, news.target);
         }
         failures = 0;
         assignment.end();
@@ -403,6 +415,7 @@ public final class ConsumerMember implements Membership {
       Update news = new Update(new TreeSet<>(owned), isLost, target);
       if (isLost) {
         owned.clear();
+        ownedParts = List.of();
       }
       isLost = false;
       target = null;
@@ -446,7 +459,8 @@ public final class ConsumerMember implements Membership {
     return partitions;
   }
 
-  private void take(Set<TopicPartition> before, Set<TopicPartition> now) {
+  private void take(Set<TopicPartition> before, List<Part> parts) {
+    Set<TopicPartition> now = resolve(parts);
     Set<TopicPartition> taken = new TreeSet<>(before);
     taken.removeAll(now);
     Set<TopicPartition> added = new TreeSet<>(now);
@@ -462,6 +476,7 @@ public final class ConsumerMember implements Membership {
       }
       owned.clear();
       owned.addAll(now);
+      ownedParts = parts;
       mustReport = true;
       isHurried = true;
       changed.signalAll();

@@ -5,6 +5,7 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
 import io.millrace.connection.SupportedVersions;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.List;
@@ -96,6 +97,11 @@ public final class GroupMember implements Membership {
   @Override
   public Member member() {
     return current().member();
+  }
+
+  @Override
+  public boolean owns(TopicPartition partition, Uuid topic) {
+    return current().owns(partition, topic);
   }
 
   @Override

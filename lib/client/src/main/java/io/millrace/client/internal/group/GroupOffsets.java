@@ -39,6 +39,7 @@ public final class GroupOffsets {
   /// The last version that identifies topics by name.
   private static final int NEWEST_FETCH = 9;
 
+  private static final int FETCH_WITH_IDS = 10;
   private static final int FIRST_WITH_GROUPS = 8;
 
   private final Cluster cluster;
@@ -149,7 +150,23 @@ public final class GroupOffsets {
   /// Returns the committed offsets of these partitions with their leader epochs.
   public Map<TopicPartition, CommitPosition> committedWithEpochs(
       Collection<TopicPartition> partitions) {
-    return fetch(topics(partitions));
+    return fetch(topics(partitions), NEWEST_FETCH);
+  }
+
+  /// Returns the offset committed for the topic with this id, or -1 if there is none. A cluster
+  /// without topic ids in offset fetches goes by the name.
+  ///
+  /// @throws ClientException.Refused with `UNKNOWN_TOPIC_ID` if the coordinator has no such topic
+  public long committed(TopicPartition partition, Uuid topic) {
+    var wanted =
+        OffsetFetchRequestTopics.builder()
+            .name(partition.topic())
+            .topicId(topic)
+            .partitionIndexes(List.of(partition.partition()));
+    return fetch(List.of(wanted.build()), FETCH_WITH_IDS).values().stream()
+        .mapToLong(CommitPosition::offset)
+        .findFirst()
+        .orElse(-1);
   }
 
   private static Map<TopicPartition, Long> withoutEpochs(
@@ -168,14 +185,14 @@ public final class GroupOffsets {
 
   /// Returns all committed offsets.
   public Map<TopicPartition, Long> committed() {
-    return withoutEpochs(fetch(null));
+    return withoutEpochs(fetch(null, NEWEST_FETCH));
   }
 
   /// Returns the topics for which the group has offsets, without waiting for open transactions.
   /// Returns none if the coordinator refuses; joining the group reports that error.
   public Set<String> topicsWithOffsets() {
     OffsetFetchResponse response =
-        ask(null, answer -> ErrorCode.forCode(group(answer).errorCode()));
+        ask(null, NEWEST_FETCH, answer -> ErrorCode.forCode(group(answer).errorCode()));
     Set<String> names = new TreeSet<>();
     for (OffsetFetchResponseTopics topic : group(response).topics()) {
       for (OffsetFetchResponsePartitions partition : topic.partitions()) {
@@ -192,7 +209,10 @@ public final class GroupOffsets {
   /// start offset depends on its outcome.
   public Set<TopicPartition> unstable(Collection<TopicPartition> partitions) {
     OffsetFetchResponse response =
-        ask(topics(partitions), answer -> ErrorCode.forCode(group(answer).errorCode()));
+        ask(
+            topics(partitions),
+            NEWEST_FETCH,
+            answer -> ErrorCode.forCode(group(answer).errorCode()));
     Set<TopicPartition> undecided = new TreeSet<>();
     for (OffsetFetchResponseTopics topic : group(response).topics()) {
       for (OffsetFetchResponsePartitions partition : topic.partitions()) {
@@ -206,13 +226,13 @@ public final class GroupOffsets {
 
   private OffsetFetchResponse ask(
       @Nullable List<OffsetFetchRequestTopics> topics,
+      int newest,
       Function<OffsetFetchResponse, ErrorCode> error) {
     return cluster.atCoordinator(
         CoordinatorKind.GROUP,
         groupId,
         asking(),
-        new VersionedRequest(
-            ApiKey.OFFSET_FETCH, NEWEST_FETCH, version -> request(version, topics)),
+        new VersionedRequest(ApiKey.OFFSET_FETCH, newest, version -> request(version, topics)),
         OffsetFetchResponse.class,
         error);
   }
@@ -222,10 +242,11 @@ public final class GroupOffsets {
   }
 
   private Map<TopicPartition, CommitPosition> fetch(
-      @Nullable List<OffsetFetchRequestTopics> topics) {
+      @Nullable List<OffsetFetchRequestTopics> topics, int newest) {
     OffsetFetchResponse response =
         ask(
             topics,
+            newest,
             answer -> {
               ErrorCode error = error(answer);
               // Retry until the transaction that holds these offsets has ended.

@@ -2,6 +2,7 @@ package io.millrace.client.internal.group;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.Set;
 
@@ -24,6 +25,12 @@ public interface Membership extends AutoCloseable {
 
   /// Returns the member id and epoch to use for commits.
   Member member();
+
+  /// Whether an assigned partition is this member's in the topic with this id. The consumer
+  /// protocol assigns the partitions of a recreated topic anew; other assignments go by name.
+  default boolean owns(TopicPartition partition, Uuid topic) {
+    return true;
+  }
 
   /// Requests an update after a request was rejected for a stale epoch.
   void refresh();

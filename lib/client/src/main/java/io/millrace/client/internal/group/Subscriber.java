@@ -5,6 +5,8 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.host.Clock;
 import io.millrace.host.StopSignal;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,6 +150,12 @@ public final class Subscriber implements Membership {
   public Member member() {
     Membership joined = member;
     return joined == null ? Member.NONE : joined.member();
+  }
+
+  @Override
+  public boolean owns(TopicPartition partition, Uuid topic) {
+    Membership joined = member;
+    return joined != null && joined.owns(partition, topic);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.cluster.CoordinatorKind;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.Durations;
+import io.millrace.client.internal.cluster.TopicIdentity;
 import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.connection.VersionedRequest;
@@ -40,6 +41,9 @@ final class TransactionCalls {
   private static final int NEWEST_ADD_PARTITIONS = 3;
   private static final int NEWEST_ADD_OFFSETS = 3;
 
+  /// Identifies topics by id (KIP-1319), so that an offset cannot reach a recreated topic.
+  static final int COMMIT_WITH_IDS = 6;
+
   private final Cluster cluster;
   private final String id;
   private final boolean isSecondVersion;
@@ -72,6 +76,7 @@ final class TransactionCalls {
       // producer now owns the id.
       case INVALID_PRODUCER_ID_MAPPING,
           TRANSACTION_ABORTABLE,
+          GROUP_ID_NOT_FOUND,
           UNKNOWN_MEMBER_ID,
           ILLEGAL_GENERATION,
           FENCED_MEMBER_EPOCH,
@@ -164,7 +169,7 @@ final class TransactionCalls {
             .topics(
                 ByTopic.list(
                     offsets.entrySet(),
-                    offset -> offset.getKey().topic(),
+                    offset -> new TopicIdentity(offset.getKey().topic(), offset.getValue().topic()),
                     offset ->
                         TxnOffsetCommitRequestPartition.builder()
                             .partitionIndex(offset.getKey().partition())
@@ -172,16 +177,19 @@ final class TransactionCalls {
                             .committedLeaderEpoch(offset.getValue().leaderEpoch())
                             .committedMetadata("")
                             .build(),
-                    (name, partitions) ->
+                    (topic, partitions) ->
                         TxnOffsetCommitRequestTopic.builder()
-                            .name(name)
+                            .name(topic.name())
+                            .topicId(topic.id())
                             .partitions(partitions)
                             .build()))
             .build();
+    boolean hasIds = offsets.values().stream().noneMatch(done -> done.topic().isZero());
+    int newest = isSecondVersion ? (hasIds ? COMMIT_WITH_IDS : 5) : 4;
     call(
         CoordinatorKind.GROUP,
         groupId,
-        VersionedRequest.of(ApiKey.TXN_OFFSET_COMMIT, isSecondVersion ? 5 : 4, request),
+        VersionedRequest.of(ApiKey.TXN_OFFSET_COMMIT, newest, request),
         TxnOffsetCommitResponse.class,
         answer -> {
           ErrorCode error = error(answer);

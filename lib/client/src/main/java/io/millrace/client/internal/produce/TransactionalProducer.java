@@ -5,10 +5,13 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.record.Receipt;
+import io.millrace.connection.SupportedVersions;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import java.io.Closeable;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -143,6 +146,19 @@ public final class TransactionalProducer implements Closeable {
     if (!offsets.isEmpty()) {
       hasOffsets = true;
       calls.addOffsets(last, groupId, member, offsets);
+    }
+  }
+
+  /// Whether the cluster lets [#commitRead] identify topics by id. Then every other request for
+  /// offsets does, too.
+  public static boolean commitsById(Cluster cluster) {
+    SupportedVersions versions = cluster.versions();
+    int wanted = TransactionCalls.COMMIT_WITH_IDS;
+    try {
+      return versions.featureLevel(TRANSACTION_VERSION) >= 2
+          && versions.newest(ApiKey.TXN_OFFSET_COMMIT, wanted) == wanted;
+    } catch (IOException noCommonVersion) {
+      return false;
     }
   }
 

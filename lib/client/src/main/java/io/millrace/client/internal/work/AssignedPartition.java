@@ -96,6 +96,18 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
         chunk.feed(), copy, chunk.aborted(), chunk.from(), chunk.next(), chunk.damage());
   }
 
+  /// If the id was only stale, [#restart] finds the same committed offset again.
+  @Override
+  public boolean isBoundToFirstTopic() {
+    return true;
+  }
+
+  /// Returns the id of the topic that the task's offsets belong to; zero while unknown.
+  private Uuid topicOfOffsets() {
+    PartitionFeed read = feed;
+    return topic.isZero() && read != null ? read.firstTopic() : topic;
+  }
+
   @Override
   public void renewed(PartitionFeed old) {
     restartPosition = new CommitPosition(old.topic(), 0);
@@ -125,7 +137,7 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
 
   /// Returns the position to commit once all records before `offset` are done.
   CommitPosition doneTo(long offset) {
-    return new CommitPosition(topic, offset, validatedEpoch(epochs.before(offset)));
+    return new CommitPosition(topicOfOffsets(), offset, validatedEpoch(epochs.before(offset)));
   }
 
   /// Returns the epoch, or -1 if the metadata does not confirm it. A batch's checksum does not
@@ -150,7 +162,8 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
   }
 
   private Origin origin() {
-    return new Origin(topic, cluster.metadata().view().topicId(partition.topic()), restartPosition);
+    return new Origin(
+        topicOfOffsets(), cluster.metadata().view().topicId(partition.topic()), restartPosition);
   }
 
   /// Whether the task must restart.
@@ -160,18 +173,40 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
 
   /// Returns the position at which an outdated partition must restart. The old committed offset
   /// could skip records: the first ones of a recreated topic, or those appended after a truncation.
+  /// Returns null if the partition of a recreated topic is not this member's, or not yet.
   ///
   /// @param done the offset that the task has reached; -1 if the task commits its own offsets
-  CommitPosition restart(long done) {
+  @Nullable CommitPosition restart(long done) {
     Origin origin = origin();
     if (!origin.isGone()) {
       return new CommitPosition(
-          topic, origin.inLog(done < 0 ? Math.max(start, committed()) : done));
+          origin.topic(), origin.inLog(done < 0 ? Math.max(start, committed()) : done));
     }
-    // Another member may already be consuming the new topic. Its commit shows as an offset below
-    // the one committed for the old topic.
-    long stored = committed();
-    return new CommitPosition(origin.successor(), stored < committed ? Math.max(0, stored) : 0);
+    // The original topic may have been undeleted. If the metadata only lags, its id is refused.
+    boolean isBack = origin.isNamed() && TransactionalProducer.commitsById(cluster);
+    Uuid successor = isBack ? origin.topic() : origin.successor();
+    if (!commits.isOwner(partition, successor)) {
+      return null;
+    }
+    try {
+      // Another member may have consumed the new topic in the meantime.
+      long stored = offsets.committed(partition, successor);
+      long first = isBack ? start : 0;
+      return new CommitPosition(successor, stored < 0 || mayBeOfOldTopic(stored) ? first : stored);
+    } catch (ClientException.Refused e) {
+      if (!Commits.isAboutMissingTopic(e)) {
+        throw e;
+      }
+      commits.report(e.getMessage(), e);
+      cluster.metadata().refresh();
+      return null;
+    }
+  }
+
+  /// Whether this member may have committed the offset for the old topic, and the cluster has
+  /// applied it by name. Repeating records is then better than skipping them.
+  private boolean mayBeOfOldTopic(long stored) {
+    return !topic.isZero() && stored >= committed && !TransactionalProducer.commitsById(cluster);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.client.observe.ClientEvent;
 import io.millrace.client.observe.Metric;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
@@ -82,8 +83,7 @@ final class Commits {
       throw e;
     } catch (ClientException.Refused e) {
       report(e.getMessage(), e);
-      if (e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-          || e.code() == ErrorCode.UNKNOWN_TOPIC_ID) {
+      if (isAboutMissingTopic(e)) {
         // The topic may have been recreated.
         cluster.metadata().refresh();
         return false;
@@ -108,6 +108,22 @@ final class Commits {
             cause);
   }
 
+  static boolean isAboutMissingTopic(ClientException.Refused refusal) {
+    return refusal.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+        || refusal.code() == ErrorCode.UNKNOWN_TOPIC_ID;
+  }
+
+  /// Whether the group has given the partition of the topic with this id to this member. If not,
+  /// asks for the current assignment.
+  boolean isOwner(TopicPartition partition, Uuid topic) {
+    Membership joined = membership.get();
+    boolean isOwner = joined != null && joined.owns(partition, topic);
+    if (joined != null && !isOwner) {
+      joined.refresh();
+    }
+    return isOwner;
+  }
+
   /// Whether the coordinator is one epoch ahead of the member, which will catch up shortly.
   private static boolean isAhead(ErrorCode error) {
     return switch (error) {
@@ -125,7 +141,7 @@ final class Commits {
     try {
       transaction.commitRead(offsets.groupId(), member, Map.of(partition, done));
     } catch (ClientException.Refused e) {
-      if (e.code() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+      if (isAboutMissingTopic(e)) {
         cluster.metadata().refresh();
         throw new ClientException.Aborted(partition + " does not exist", e);
       }

@@ -382,7 +382,9 @@ public final class GroupWork implements Membership.Owner, Work {
     for (int failures = 0; isStillAssigned(old); failures++) {
       try {
         CommitPosition next = old.restart(done);
-        if (commits.commit(() -> isStillAssigned(old) ? Map.of(old.partition, next) : Map.of())) {
+        if (next != null
+            && commits.commit(
+                () -> isStillAssigned(old) ? Map.of(old.partition, next) : Map.of())) {
           List<AssignedPartition> unused = begin(replace(old), Map.of(old.partition, next), true);
           return;
         }
@@ -540,8 +542,9 @@ public final class GroupWork implements Membership.Owner, Work {
       Map<TopicPartition, CommitPosition> restarts = new TreeMap<>();
       reached.forEach(
           (each, offset) -> {
-            if (each.isOutdated()) {
-              restarts.put(each.partition, each.restart(offset));
+            CommitPosition next = each.isOutdated() ? each.restart(offset) : null;
+            if (next != null) {
+              restarts.put(each.partition, next);
             }
           });
       commits.commit(() -> unlessLost(reached.keySet(), restarts));

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// The topic that a task's records came from, and whether it has since been recreated or its log
 /// truncated.
 ///
-/// @param topic the topic id of the records that the task has received; zero before the first
+/// @param topic the id of the topic that the task's offsets belong to; zero if unknown
 /// @param named the current topic id according to the metadata; zero if unknown
 /// @param beginning the position at which the fetcher has restarted; null if it has not
 record Origin(Uuid topic, Uuid named, @Nullable CommitPosition beginning) {
@@ -15,6 +15,11 @@ record Origin(Uuid topic, Uuid named, @Nullable CommitPosition beginning) {
   /// yet.
   boolean isReplaced() {
     return !topic.isZero() && !named.isZero() && !named.equals(topic);
+  }
+
+  /// Whether the metadata shows the task's topic.
+  boolean isNamed() {
+    return !named.isZero() && named.equals(topic);
   }
 
   /// Whether the fetcher has switched to another topic id.
