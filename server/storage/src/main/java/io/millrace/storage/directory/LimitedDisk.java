@@ -66,7 +66,7 @@ final class LimitedDisk extends ForwardingDisk {
       if (!reserve.logFiles().admits(log, bytes) && position + bytes > file.size()) {
         throw reserve.refusal();
       }
-      reserve.noteAppended(bytes);
+      reserve.noteGrown(position, position + bytes);
     }
 
     @Override

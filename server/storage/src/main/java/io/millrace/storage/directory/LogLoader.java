@@ -13,6 +13,7 @@ import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.PartitionMetadata;
 import io.millrace.storage.health.DiskReserve;
+import io.millrace.storage.health.LogFileLimit;
 import io.millrace.storage.log.LogHome;
 import io.millrace.storage.log.LogMarks;
 import io.millrace.storage.log.PartitionLog;
@@ -156,13 +157,16 @@ final class LogLoader {
     boolean isUnflushed = !isThere || (state != null && state.offsets().end() == 0);
     LogRecovery.Opened opened;
     if (isThere) {
-      if (state == null) {
-        // A creation that has failed halfway has made neither of these durable.
-        PartitionMetadata.write(disk, path, found);
-        PartitionMetadata.force(disk, path);
-        home.names().force();
+      // A log that cannot be opened cannot be read or trimmed either.
+      try (LogFileLimit.Exemption _ = home.reserve().logFiles().exempt(path)) {
+        if (state == null) {
+          // A creation that has failed halfway has made neither of these durable.
+          PartitionMetadata.write(disk, path, found);
+          PartitionMetadata.force(disk, path);
+          home.names().force();
+        }
+        opened = open(partition, path, config, state, true);
       }
-      opened = open(partition, path, config, state, true);
       if (isUnflushed && !opened.findings().cases().contains(RecoveryCase.CLEAN)) {
         tryWriteId(path, found);
       }

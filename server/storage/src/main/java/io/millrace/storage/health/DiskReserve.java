@@ -224,7 +224,15 @@ public final class DiskReserve {
     written.add(BLOCK_BYTES);
   }
 
-  /// Counts the bytes by which a log or the journal has grown.
+  /// Counts the blocks that a file has gained. One byte in each of 10,000 logs can take 40 MB.
+  public void noteGrown(long fromSize, long toSize) {
+    long blocks = Math.ceilDiv(toSize, BLOCK_BYTES) - Math.ceilDiv(fromSize, BLOCK_BYTES);
+    if (blocks > 0) {
+      written.add(blocks * BLOCK_BYTES);
+    }
+  }
+
+  /// Counts the bytes by which the journal has grown.
   public void noteAppended(long bytes) {
     written.add(bytes);
   }

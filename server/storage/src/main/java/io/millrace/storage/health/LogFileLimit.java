@@ -18,10 +18,14 @@ public final class LogFileLimit {
     void run() throws IOException;
   }
 
-  private final DiskReserve reserve;
+  /// See [#exempt].
+  public interface Exemption extends AutoCloseable {
+    @Override
+    void close();
+  }
 
-  /// The directories of the logs that are in [#whileFreeing].
-  private final Set<Path> freeing = ConcurrentHashMap.newKeySet();
+  private final DiskReserve reserve;
+  private final Set<Path> exempted = ConcurrentHashMap.newKeySet();
 
   LogFileLimit(DiskReserve reserve) {
     this.reserve = reserve;
@@ -35,20 +39,28 @@ public final class LogFileLimit {
 
   /// Whether any file in the directory `log` may grow by `bytes`.
   public boolean admits(Path log, long bytes) {
-    return freeing.contains(log) || reserve.keepsFree(1.0 / 16, bytes);
+    return exempted.contains(log) || reserve.keepsFree(1.0 / 16, bytes);
   }
 
   /// Runs a job that must precede the deletion of `bytes` from the directory `log`, with a lower
   /// limit.
   public void whileFreeing(Path log, long bytes, Job job) throws IOException {
-    boolean isExempt =
-        (bytes >= LARGE_SEGMENT_BYTES || reserve.keepsFree(1.0 / 32, 0)) && freeing.add(log);
-    try {
-      job.run();
-    } finally {
-      if (isExempt) {
-        freeing.remove(log);
+    if (bytes >= LARGE_SEGMENT_BYTES || reserve.keepsFree(1.0 / 32, 0)) {
+      try (Exemption _ = exempt(log)) {
+        job.run();
       }
+    } else {
+      job.run();
     }
+  }
+
+  /// Lifts the limit for the directory `log` until the result is closed.
+  public Exemption exempt(Path log) {
+    boolean isFirst = exempted.add(log);
+    return () -> {
+      if (isFirst) {
+        exempted.remove(log);
+      }
+    };
   }
 }

@@ -224,7 +224,8 @@ public final class LogState implements LogView {
     try {
       write(batches, nowMs);
       segments.active().noteAppended(nowMs);
-      reserve.noteAppended(bytes);
+      long size = segments.active().sizeInBytes();
+      reserve.noteGrown(size - bytes, size);
     } catch (DiskFullException e) {
       throw reserve.refuse(e);
     } catch (IOException e) {
@@ -509,9 +510,7 @@ public final class LogState implements LogView {
   /// read.
   CheckpointedLog checkpoint(TopicPartition partition, Uuid topicId, boolean isClosing)
       throws IOException {
-    if (reserve.logFiles().admitsOptional()) {
-      writeFiles(isClosing);
-    }
+    writeFiles(isClosing);
     FlushPoint point = flush.point();
     List<SegmentState> durable = new ArrayList<>();
     for (Segment segment : segments) {
@@ -534,6 +533,11 @@ public final class LogState implements LogView {
   /// These files are not forced, so recovery copes without them.
   private void writeFiles(boolean isClosing) throws IOException {
     try {
+      // The next start would have to write this one anyway.
+      segments.active().transactionIndex().file().writePending();
+      if (!reserve.logFiles().admitsOptional()) {
+        return;
+      }
       segments.active().writeIndexes();
       if (isClosing || snapshots.isDue()) {
         snapshots.write(producers, endOffset, this::isPinned);

@@ -13,6 +13,7 @@ import io.millrace.storage.Fixture;
 import io.millrace.storage.checkpoint.StartOffset;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.file.LogNames;
 import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
@@ -82,6 +83,30 @@ final class LogFileLimitTest {
   }
 
   @Test
+  void smallRecordsCountWithTheBlocksThatTheyTake() {
+    run(
+        () -> {
+          LogDirectory directory = open();
+          List<PartitionLog> logs = new ArrayList<>();
+          for (int i = 0; i < LOGS; i++) {
+            logs.add(log(directory, i, Fixture.CONFIG));
+            Fixture.append(logs.getLast(), Fixture.batch(1, 5, host.clock().wallMs()));
+            logs.getLast().reshaping().roll(host.clock().wallMs());
+          }
+          leave(RESERVE + 50_000);
+          assertThatThrownBy(
+                  () -> {
+                    for (PartitionLog log : logs) {
+                      Fixture.append(log, Fixture.batch(1, 5, host.clock().wallMs()));
+                    }
+                  })
+              .isInstanceOf(LogDirectoryFullException.class);
+          assertThat(free()).isGreaterThan(RESERVE * 3 / 4);
+          directory.close();
+        });
+  }
+
+  @Test
   void aTrimIsDurableBeforeTheFilesOfItsLogAreWritten() {
     run(
         () -> {
@@ -121,6 +146,28 @@ final class LogFileLimitTest {
           host.clock().sleep(Duration.ofSeconds(70));
           assertThat(log.view().startOffset()).isEqualTo(30);
           assertThat(free()).isGreaterThan(1_500_000);
+          directory.close();
+        });
+  }
+
+  @Test
+  void logsWithoutTheirIndexesOpenInTheLastSixteenth() {
+    run(
+        () -> {
+          LogConfig small = ConfigBuilder.from(Fixture.CONFIG).segmentBytes(1_000).build();
+          LogDirectory directory = open();
+          PartitionLog log = log(directory, 0, small);
+          for (int producer = 0; producer < 20; producer++) {
+            Fixture.appendInTransaction(log, producer, 0, 0, 1);
+            Fixture.end(log, producer, 0, false);
+          }
+          assertThat(log.view().segments().count()).isGreaterThan(1);
+          leave(RESERVE / 20);
+          directory.close();
+          host.disk().delete(Fixture.file(PATH.resolve("many-0"), 0, LogNames.TRANSACTION_INDEX));
+
+          directory = open();
+          assertThat(log(directory, 0, small).localAbortedTransactions(0, 40)).hasSize(20);
           directory.close();
         });
   }
