@@ -348,10 +348,10 @@ public final class Consumption<K, V> {
         isFromEnd
             ? StartPositions.end(
                 offsets,
-                cluster.partitionCounts(sources.pattern() == null ? sources.names() : null),
+                cluster.currentTopics(sources.pattern() == null ? sources.names() : null),
                 group,
                 !partitions.isEmpty(),
-                cluster.observation().events())
+                cluster)
             : since == null
                 ? StartPositions.beginning(offsets)
                 : StartPositions.since(offsets, since);

@@ -1,11 +1,14 @@
 package io.millrace.client;
 
+import io.millrace.client.cluster.Cluster;
+import io.millrace.client.cluster.TopicView;
 import io.millrace.client.fetch.Offsets;
 import io.millrace.client.internal.group.GroupOffsets;
 import io.millrace.client.internal.observe.Events;
 import io.millrace.client.internal.work.Start;
 import io.millrace.client.observe.ClientEvent.Kind;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,18 +36,19 @@ final class StartPositions {
     return (Moving) (partitions, deadline) -> offsets.onceUntil(deadline).since(partitions, time);
   }
 
-  /// Starts existing partitions at their end, and partitions added later at their beginning,
-  /// because a new partition receives records before the group assigns it.
+  /// Starts existing partitions at their end, and those added or recreated later at their
+  /// beginning, because a new partition receives records before the group assigns it.
   ///
-  /// @param existing the topics' current partition counts
+  /// @param existing the topics as they are now
   /// @param isShared whether other programs may read other partitions under the same group id, so
   ///   that offsets for a topic do not show that its other partitions are new
   static Start end(
       Offsets offsets,
-      Map<String, Integer> existing,
+      Map<String, TopicView> existing,
       GroupOffsets group,
       boolean isShared,
-      Events events) {
+      Cluster cluster) {
+    Events events = cluster.observation().events();
     // Ask before joining. Later, the first commits of a new group would make its other partitions
     // look new.
     Set<String> known = group.topicsWithOffsets();
@@ -54,18 +58,29 @@ final class StartPositions {
           List<TopicPartition> added = new ArrayList<>();
           for (TopicPartition each : partitions) {
             boolean isAdded =
-                each.partition() >= existing.getOrDefault(each.topic(), 0)
-                    || (!isShared && known.contains(each.topic()));
+                isNew(each, existing, cluster) || (!isShared && known.contains(each.topic()));
             (isAdded ? added : old).add(each);
           }
           Offsets once = offsets.onceUntil(deadline);
           Map<TopicPartition, Long> positions = new TreeMap<>(once.end(old));
+          // The lookup may have revealed that a topic was recreated.
+          old.stream().filter(each -> isNew(each, existing, cluster)).forEach(added::add);
+          added.forEach(positions::remove);
           if (!known.isEmpty()) {
             reportSkipped(once.start(positions.keySet()), positions, group.groupId(), events);
           }
           positions.putAll(once.start(added));
           return positions;
         };
+  }
+
+  private static boolean isNew(
+      TopicPartition partition, Map<String, TopicView> existing, Cluster cluster) {
+    TopicView before = existing.get(partition.topic());
+    Uuid now = cluster.metadata().view().topicId(partition.topic());
+    return before == null
+        || partition.partition() >= before.partitions().size()
+        || !(now.isZero() || now.equals(before.id()));
   }
 
   private static void reportSkipped(

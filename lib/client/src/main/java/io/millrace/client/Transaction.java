@@ -39,7 +39,8 @@ public final class Transaction {
   }
 
   /// Marks a consumed record as processed: its offset is committed for `group` if the transaction
-  /// commits.
+  /// commits. A record identifies its topic only by name, so the offset of one that was read before
+  /// its topic was recreated applies to the new topic.
   public void done(String group, StoredRecord<?, ?> record) {
     if (groupId != null && !groupId.equals(group)) {
       throw new IllegalArgumentException(

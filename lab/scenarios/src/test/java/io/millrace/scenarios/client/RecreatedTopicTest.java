@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecreatedTopicTest {
   /// The value of a record whose handler takes 20 s.
@@ -153,6 +154,35 @@ class RecreatedTopicTest {
     assertThat(handled).containsExactly("later0");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20})
+  void fromEndReadsATopicThatIsRecreatedMeanwhileFromItsBeginning(int secondsWithoutTopic) {
+    List<String> handled = new ArrayList<>();
+    try (ClusterFixture scenario = new ClusterFixture(1)) {
+      scenario.run(
+          () -> {
+            try (Client admin = scenario.connect();
+                Client client = scenario.connect(false)) {
+              admin.admin().topics().create(NewTopic.of("news"));
+              send(admin, "old", 1);
+              var _ =
+                  client
+                      .topic("news")
+                      .consume("assigned")
+                      .fromEnd()
+                      .start(record -> handled.add(String.valueOf(record.value())));
+              scenario.sleep(Duration.ofSeconds(10));
+              admin.admin().topics().delete("news");
+              scenario.sleep(Duration.ofSeconds(secondsWithoutTopic));
+              admin.admin().topics().create(NewTopic.of("news"));
+              send(admin, "new", 5);
+              scenario.sleep(Duration.ofSeconds(30));
+            }
+          });
+    }
+    assertThat(handled).isEqualTo(values("new", 5));
+  }
+
   @Test
   void aTransactionCommitsNoOldOffsetToTheSuccessor() {
     AtomicBoolean isUninformed = new AtomicBoolean();
@@ -183,7 +213,7 @@ class RecreatedTopicTest {
               assertThat(admin.admin().groups().offsets("copies")).isEmpty();
               isUninformed.set(false);
               scenario.sleep(Duration.ofSeconds(60));
-              assertThat(newResults(admin, "copies")).isEqualTo(values("new", 5));
+              assertThat(results(admin, "copies", "new")).isEqualTo(values("new", 5));
             }
           });
     }
@@ -213,7 +243,7 @@ class RecreatedTopicTest {
               }
               for (String group : groups) {
                 assertThat(admin.admin().groups().offsets(group).values()).containsExactly(5L);
-                assertThat(newResults(admin, group)).isEqualTo(values("new", 5));
+                assertThat(results(admin, group, "new")).isEqualTo(values("new", 5));
               }
             }
           });
@@ -226,7 +256,7 @@ class RecreatedTopicTest {
     try (ClusterFixture scenario = new ClusterFixture(1, "deleted.topic.retention.ms", "3600000")) {
       scenario.run(
           () -> {
-            try (Client admin = scenario.connect();
+            try (Client admin = scenario.connect(true);
                 Client client = scenario.connect()) {
               admin.admin().topics().create(NewTopic.of("news"));
               send(admin, "old", 2);
@@ -242,17 +272,22 @@ class RecreatedTopicTest {
                               scenario.sleep(Duration.ofSeconds(40));
                             }
                           });
+              admin.admin().topics().create(NewTopic.of("results"));
+              copy(client, "copies", scenario);
+              scenario.sleep(Duration.ofSeconds(10));
               admin.topic("news").send("key", SLOW);
               scenario.sleep(Duration.ofSeconds(3));
               admin.admin().topics().delete("news");
               var original = admin.admin().topics().listDeleted().getFirst();
               admin.admin().topics().create(NewTopic.of("news"));
-              scenario.sleep(Duration.ofSeconds(10));
+              scenario.sleep(Duration.ofSeconds(25));
               admin.admin().topics().delete("news");
               admin.admin().topics().undelete(original, "news");
               scenario.sleep(Duration.ofSeconds(10));
               send(admin, "later", 1);
               scenario.sleep(Duration.ofMinutes(2));
+              assertThat(results(admin, "copies", ""))
+                  .containsExactly("old0", "old1", SLOW, "later0");
             }
           });
     }
@@ -322,12 +357,12 @@ class RecreatedTopicTest {
                 });
   }
 
-  private static List<String> newResults(Client client, String group) {
+  private static List<String> results(Client client, String group, String prefix) {
     List<String> found = new ArrayList<>();
     try (Records<String, String> records = client.topic("results").read().untilEnd()) {
       for (var record : records) {
         String value = String.valueOf(record.value());
-        if (group.equals(record.key()) && value.startsWith("new")) {
+        if (group.equals(record.key()) && value.startsWith(prefix)) {
           found.add(value);
         }
       }

@@ -389,6 +389,13 @@ public final class Cluster implements Closeable {
   ///
   /// @param names null for all non-internal topics
   public SortedMap<String, Integer> partitionCounts(@Nullable Collection<String> names) {
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    currentTopics(names).forEach((name, topic) -> counts.put(name, topic.partitions().size()));
+    return counts;
+  }
+
+  /// Like [#partitionCounts], with all metadata of each topic.
+  public Map<String, TopicView> currentTopics(@Nullable Collection<String> names) {
     MetadataRequest request =
         MetadataRequest.builder()
             .topics(
@@ -407,13 +414,13 @@ public final class Cluster implements Closeable {
             VersionedRequest.of(ApiKey.METADATA, NEWEST_METADATA, request),
             MetadataResponse.class,
             Cluster::wholeError);
-    SortedMap<String, Integer> counts = new TreeMap<>();
+    Map<String, TopicView> topics = new TreeMap<>();
     for (MetadataResponse.MetadataResponseTopic topic : response.topics()) {
       if (topic.errorCode() == ErrorCode.NONE.code() && (names != null || !topic.isInternal())) {
-        counts.put(String.valueOf(topic.name()), topic.partitions().size());
+        topics.put(String.valueOf(topic.name()), TopicView.of(topic));
       }
     }
-    return counts;
+    return topics;
   }
 
   /// Maps a top-level error of a metadata response to a retriable one, since it is temporary or

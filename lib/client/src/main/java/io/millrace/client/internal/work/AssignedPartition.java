@@ -231,10 +231,8 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
   @Override
   public void commit(TransactionalProducer transaction, long offset) {
     Origin origin = origin();
-    if (origin.isLeft()) {
-      return; // The transaction still commits, without the offset.
-    }
-    if (origin.isReplaced()) {
+    // Results without their offset would be repeated if the topic is undeleted.
+    if (origin.isGone()) {
       throw new ClientException.Aborted(partition + " now belongs to a recreated topic", null);
     }
     commits.commit(transaction, partition, doneTo(origin.inLog(offset)));
