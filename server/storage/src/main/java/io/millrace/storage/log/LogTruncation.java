@@ -8,6 +8,7 @@ import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.health.LogDirectoryFullException;
+import io.millrace.storage.health.LogFileLimit;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.producer.ProducerReplay;
 import io.millrace.storage.producer.ProducerSnapshot;
@@ -75,7 +76,8 @@ final class LogTruncation {
   static LogTruncation run(LogHome home, Path path, LogState state, Cut cut, LookUps lookUps)
       throws LogDirectoryFailedException, LogDirectoryFullException, DamagedBatchException {
     LogTruncation truncation = new LogTruncation(home, path, state);
-    try {
+    // It checks the space itself, and a refusal halfway would fail the directory.
+    try (LogFileLimit.Exemption _ = home.reserve().logFiles().exempt(path)) {
       state.segments().active().file().drain();
       truncation.mark(cut);
       long first = state.segments().first().baseOffset();

@@ -3,6 +3,7 @@ package io.millrace.storage.log;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.storage.checkpoint.SwapMark;
+import io.millrace.storage.health.LogFileLimit;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.segment.LogSegments;
 import io.millrace.storage.segment.Segment;
@@ -55,7 +56,8 @@ public final class SegmentSwap {
   public boolean run(List<Segment> old, Segment replacement, boolean isKept) throws IOException {
     ReentrantLock reshaping = log.reshaping().lock();
     reshaping.lock();
-    try {
+    // It checks the space itself, and a refusal halfway would fail the directory.
+    try (LogFileLimit.Exemption _ = home.reserve().logFiles().exempt(path)) {
       int first = log.view().segments().indexOf(old.getFirst().baseOffset());
       if (log.isOffline() || !isThere(old, first)) {
         return false;
