@@ -232,7 +232,7 @@ public final class DiskReserve {
     }
   }
 
-  /// Counts the bytes by which the journal has grown.
+  /// Counts the bytes by which the journal or a copy has grown.
   public void noteAppended(long bytes) {
     written.add(bytes);
   }

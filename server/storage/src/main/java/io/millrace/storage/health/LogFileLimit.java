@@ -1,5 +1,6 @@
 package io.millrace.storage.health;
 
+import io.millrace.storage.file.Helpers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -11,12 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LogFileLimit {
   /// Far more than the files that are written to seal or delete a segment.
   public static final long LARGE_SEGMENT_BYTES = 1 << 20;
-
-  /// Writes files of a log.
-  @FunctionalInterface
-  public interface Job {
-    void run() throws IOException;
-  }
 
   /// See [#exempt].
   public interface Exemption extends AutoCloseable {
@@ -44,7 +39,7 @@ public final class LogFileLimit {
 
   /// Runs a job that must precede the deletion of `bytes` from the directory `log`, with a lower
   /// limit.
-  public void whileFreeing(Path log, long bytes, Job job) throws IOException {
+  public void whileFreeing(Path log, long bytes, Helpers.Job job) throws IOException {
     if (bytes >= LARGE_SEGMENT_BYTES || reserve.keepsFree(1.0 / 32, 0)) {
       try (Exemption _ = exempt(log)) {
         job.run();

@@ -27,7 +27,7 @@ public interface Membership extends AutoCloseable {
   Member member();
 
   /// Whether an assigned partition is this member's in the topic with this id. The consumer
-  /// protocol assigns the partitions of a recreated topic anew; other assignments go by name.
+  /// protocol assigns partitions by topic id. The classic protocol and manual assignment use names.
   default boolean owns(TopicPartition partition, Uuid topic) {
     return true;
   }
