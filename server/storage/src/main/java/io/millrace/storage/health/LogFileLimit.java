@@ -3,7 +3,7 @@ package io.millrace.storage.health;
 import io.millrace.storage.file.Helpers;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Limits how much of the [DiskReserve] the files beside the segments may take: indexes, snapshots
@@ -20,7 +20,9 @@ public final class LogFileLimit {
   }
 
   private final DiskReserve reserve;
-  private final Set<Path> exempted = ConcurrentHashMap.newKeySet();
+
+  /// The number of open exemptions of each directory.
+  private final Map<Path, Integer> exempted = new ConcurrentHashMap<>();
 
   LogFileLimit(DiskReserve reserve) {
     this.reserve = reserve;
@@ -34,7 +36,7 @@ public final class LogFileLimit {
 
   /// Whether any file in the directory `log` may grow by `bytes`.
   public boolean admits(Path log, long bytes) {
-    return exempted.contains(log) || reserve.keepsFree(1.0 / 16, bytes);
+    return exempted.containsKey(log) || reserve.keepsFree(1.0 / 16, bytes);
   }
 
   /// Runs a job that must precede the deletion of `bytes` from the directory `log`, with a lower
@@ -51,11 +53,7 @@ public final class LogFileLimit {
 
   /// Lifts the limit for the directory `log` until the result is closed.
   public Exemption exempt(Path log) {
-    boolean isFirst = exempted.add(log);
-    return () -> {
-      if (isFirst) {
-        exempted.remove(log);
-      }
-    };
+    exempted.merge(log, 1, Integer::sum);
+    return () -> exempted.computeIfPresent(log, (_, count) -> count == 1 ? null : count - 1);
   }
 }

@@ -172,9 +172,55 @@ final class LogFileLimitTest {
         });
   }
 
+  @Test
+  void aLogIsTruncatedInTheLastSixteenth() {
+    run(
+        () -> {
+          LogConfig small = ConfigBuilder.from(Fixture.CONFIG).segmentBytes(1_000).build();
+          LogDirectory directory = open();
+          PartitionLog log = log(directory, 0, small);
+          for (int producer = 0; producer < 40; producer++) {
+            Fixture.appendInTransaction(log, producer, 0, 0, 1);
+            Fixture.end(log, producer, 0, false);
+          }
+          leave(RESERVE / 17);
+          log.truncateTo(10);
+          directory.close();
+
+          directory = open();
+          assertThat(log(directory, 0, small).localAbortedTransactions(0, 80)).hasSize(5);
+          directory.close();
+        });
+  }
+
+  @Test
+  void anExemptionOutlastsAnEarlierOne() {
+    run(
+        () -> {
+          LogDirectory directory = open();
+          LogFileLimit limit = log(directory, 0, Fixture.CONFIG).home().reserve().logFiles();
+          Path path = PATH.resolve("many-0");
+          leave(RESERVE / 20);
+          LogFileLimit.Exemption earlier = limit.exempt(path);
+          try (LogFileLimit.Exemption _ = limit.exempt(path)) {
+            earlier.close();
+            assertThat(limit.admits(path, 1)).isTrue();
+          }
+          assertThat(limit.admits(path, 1)).isFalse();
+          directory.close();
+        });
+  }
+
   private void run(Tasks.Body body) {
     host.disk().setCapacity(100_000_000);
-    simulation.run(host, "test", body);
+    simulation.run(
+        host,
+        "test",
+        () -> {
+          // The reserve is never larger than the disk.
+          SmallFile.replace(host.disk(), Path.of("/ballast"), ByteBuffer.allocate((int) RESERVE));
+          body.run();
+        });
   }
 
   private LogDirectory open() throws IOException {
