@@ -91,7 +91,7 @@ public final class Topics {
     CreateTopicsRequest request =
         CreateTopicsRequest.builder().topics(List.of(wanted)).timeoutMs(timeoutMs()).build();
     String what = "creating topic '" + topic.name() + "'";
-    boolean isNew = find(topic.name()).isEmpty();
+    boolean isNew = findCurrent(topic.name()).isEmpty();
     var answer =
         cluster.changeAtAny(
             what,
@@ -105,7 +105,8 @@ public final class Topics {
       // An earlier attempt created it.
       cluster
           .metadata()
-          .noteCreated(topic.name(), find(topic.name()).map(TopicView::id).orElse(Uuid.ZERO));
+          .noteCreated(
+              topic.name(), findCurrent(topic.name()).map(TopicView::id).orElse(Uuid.ZERO));
       return;
     }
     ClientException.Refused.ensureDone(what, result.errorCode(), result.errorMessage());
@@ -136,10 +137,15 @@ public final class Topics {
         .findFirst();
   }
 
+  /// Ignores a topic that this client has deleted, which a broker that lags may still list.
+  private Optional<TopicView> findCurrent(String topic) {
+    return find(topic).filter(found -> !cluster.metadata().isDeleted(found));
+  }
+
   /// Deletes a topic with all its records. Millrace keeps it for a while: see [#undelete(String)].
   public void delete(String topic) {
     SortedMap<String, ClientException.Refused> refusals =
-        find(topic)
+        findCurrent(topic)
             .map(found -> deleteAll(List.of(found)))
             .orElseGet(() -> new DeleteRequests(cluster).delete(Map.of(topic, Uuid.ZERO)));
     if (!refusals.isEmpty()) {

@@ -426,6 +426,11 @@ public final class Metadata implements Closeable {
     }
   }
 
+  /// Like [#isDeleted(Uuid)], but false if the listed topic has been undeleted since.
+  public boolean isDeleted(TopicView listed) {
+    return !revive(listed);
+  }
+
   /// Forgets the deletion of a topic that was undeleted. Returns false if it still counts as
   /// deleted.
   private boolean revive(TopicView topic) {
