@@ -69,6 +69,7 @@ record HandlerAdapters<K, V>(
         } finally {
           transaction.end();
         }
+        transaction.commitOffsetsUnlessOf(groupId);
       }
 
       @Override

@@ -1,14 +1,17 @@
 package io.millrace.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.produce.TransactionalProducer;
+import io.millrace.client.internal.record.FetchedHeaders;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
-import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ErrorCode;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -39,9 +42,12 @@ public final class Transaction {
   }
 
   /// Marks a consumed record as processed: its offset is committed for `group` if the transaction
-  /// commits. A record identifies its topic only by name, so the offset of one that was read before
-  /// its topic was recreated applies to the new topic.
+  /// commits. If the record's topic has been deleted, the transaction fails, even if another topic
+  /// now has its name.
   public void done(String group, StoredRecord<?, ?> record) {
+    if (hasEnded) {
+      throw new IllegalStateException("the transaction has ended; no offset can be added to it");
+    }
     if (groupId != null && !groupId.equals(group)) {
       throw new IllegalArgumentException(
           "a transaction can commit offsets for only one group, which is " + groupId);
@@ -49,8 +55,19 @@ public final class Transaction {
     groupId = group;
     offsets.merge(
         new TopicPartition(record.topic(), record.partition()),
-        new CommitPosition(Uuid.ZERO, record.offset() + 1, record.leaderEpoch()),
-        (one, other) -> one.offset() >= other.offset() ? one : other);
+        new CommitPosition(
+            FetchedHeaders.topicId(record, producer.clusterId()),
+            record.offset() + 1,
+            record.leaderEpoch()),
+        Transaction::later);
+  }
+
+  /// A reader that follows a recreated topic passes records of both topics, the new one last.
+  private static CommitPosition later(CommitPosition first, CommitPosition second) {
+    boolean isRecreated =
+        CommitPosition.haveTopicIds(List.of(first, second))
+            && !first.topic().equals(second.topic());
+    return isRecreated || second.offset() > first.offset() ? second : first;
   }
 
   /// Rejects further calls, which would end up in the next transaction.
@@ -58,10 +75,34 @@ public final class Transaction {
     hasEnded = true;
   }
 
+  /// Commits the offsets, unless they are for this group, whose member commits its own.
+  void commitOffsetsUnlessOf(String ownGroup) {
+    if (!ownGroup.equals(groupId)) {
+      commitOffsets();
+    }
+  }
+
   void commitOffsets() {
     String group = groupId;
-    if (group != null) {
-      producer.commitRead(group, Member.NONE, offsets);
+    if (group == null) {
+      return;
+    }
+    // One request has either ids or names.
+    Map<TopicPartition, CommitPosition> byId = new TreeMap<>();
+    Map<TopicPartition, CommitPosition> byName = new TreeMap<>();
+    offsets.forEach(
+        (partition, done) -> (done.topic().isZero() ? byName : byId).put(partition, done));
+    producer.commitRead(group, Member.NONE, byName);
+    try {
+      producer.commitRead(group, Member.NONE, byId);
+    } catch (ClientException.Refused e) {
+      if (e.code() != ErrorCode.UNKNOWN_TOPIC_ID) {
+        throw e;
+      }
+      throw ClientException.Refused.because(
+          "committing offsets of group '%s' for %s".formatted(group, byId.keySet()),
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+          "a topic was deleted after its records were read. If it was recreated, read the new one");
     }
   }
 }

@@ -15,6 +15,7 @@ import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
+import io.millrace.protocol.message.MetadataResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -293,6 +294,98 @@ class RecreatedTopicTest {
     }
     // The slow record could not be committed.
     assertThat(handled).containsExactly("old0", "old1", SLOW, SLOW, "later0");
+  }
+
+  @Test
+  void aTopicThatIsDeletedWhileItIsAssignedKeepsItsOffsetsWhenItIsUndeleted() {
+    List<String> handled = new ArrayList<>();
+    try (ClusterFixture scenario = new ClusterFixture(1, "deleted.topic.retention.ms", "3600000")) {
+      scenario.run(
+          () -> {
+            try (Client admin = scenario.connect();
+                Client client = scenario.connect(false)) {
+              var topics = admin.admin().topics();
+              topics.create(NewTopic.of("news"));
+              send(admin, "old", 3);
+              admin.admin().groups().seek("assigned", Map.of(new TopicPartition("news", 0), 2L));
+              var _ =
+                  client
+                      .topic("news")
+                      .consume("assigned")
+                      .partitions(List.of(0))
+                      .onAssigned(_ -> topics.delete("news"))
+                      .start(record -> handled.add(String.valueOf(record.value())));
+              scenario.sleep(Duration.ofSeconds(10));
+              topics.undelete(topics.listDeleted().getFirst(), "news");
+              scenario.sleep(Duration.ofSeconds(30));
+            }
+          });
+    }
+    assertThat(handled).containsExactly("old2");
+  }
+
+  @Test
+  void aTopicIsFollowedAfterItsSuccessorWasDeletedDuringTheRestart() {
+    List<String> handled = new ArrayList<>();
+    try (ClusterFixture scenario = new ClusterFixture(1)) {
+      scenario.run(
+          () -> {
+            try (Client admin = scenario.connect();
+                Client client = scenario.connect(false)) {
+              admin.admin().topics().create(NewTopic.of("news"));
+              admin.topic("news").send("key", SLOW);
+              var _ =
+                  client
+                      .topic("news")
+                      .consume("fixed")
+                      .partitions(List.of(0))
+                      .start(
+                          record -> {
+                            handled.add(String.valueOf(record.value()));
+                            scenario.sleep(Duration.ofSeconds(handled.size() == 1 ? 20 : 0));
+                          });
+              scenario.sleep(Duration.ofSeconds(2));
+              recreate(admin, 0);
+              scenario.sleep(Duration.ofSeconds(5));
+              admin.admin().topics().delete("news");
+              scenario.sleep(Duration.ofMinutes(2));
+              admin.admin().topics().create(NewTopic.of("news"));
+              send(admin, "new", 1);
+              scenario.sleep(Duration.ofSeconds(30));
+            }
+          });
+    }
+    assertThat(handled).containsExactly(SLOW, "new0");
+  }
+
+  @Test
+  void deleteFindsTheSuccessorWhileABrokerListsTheDeletedTopic() {
+    List<MetadataResponse> withTopic = new ArrayList<>();
+    Tap lag =
+        exchange -> {
+          if (exchange.api() == ApiKey.METADATA) {
+            exchange.changeAnswer(
+                MetadataResponse.class,
+                response -> {
+                  if (response.topics().stream().anyMatch(each -> !each.partitions().isEmpty())) {
+                    withTopic.add(response);
+                  }
+                  return withTopic.isEmpty() ? response : withTopic.getFirst();
+                });
+          }
+        };
+    try (ClusterFixture scenario = new ClusterFixture(1)) {
+      scenario.run(
+          () -> {
+            try (Client client = scenario.connect(lag)) {
+              for (int i = 0; i < 2; i++) {
+                client.admin().topics().create(NewTopic.of("news"));
+                client.admin().topics().delete("news");
+              }
+            }
+          });
+      assertThat(scenario.cluster.image().topic("news")).isEmpty();
+    }
   }
 
   /// Only a cluster that takes commits by name can have applied an old offset to the successor.

@@ -12,6 +12,7 @@ import io.millrace.checker.Action.FetchOffsets;
 import io.millrace.checker.Action.KeyOffset;
 import io.millrace.checker.Event;
 import io.millrace.cluster.topics.StateTopics;
+import io.millrace.metadata.Topic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ListOffsetsRequest;
@@ -99,7 +100,9 @@ public final class OffsetHistory implements Tap {
           for (var topic : found.topics()) {
             for (var each : topic.partitions()) {
               if (succeeded("OffsetFetch", each.errorCode()) && counts) {
-                int key = history.key(topic.name(), each.partitionIndex());
+                String name =
+                    cluster.image().topic(topic.topicId()).map(Topic::name).orElse(topic.name());
+                int key = history.key(name, each.partitionIndex());
                 offsets.add(new KeyOffset(key, each.committedOffset()));
               }
             }

@@ -1,5 +1,6 @@
 package io.millrace.client.fetch;
 
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.FetchResponse.AbortedTransaction;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -16,7 +17,25 @@ public record Chunk(
     List<AbortedTransaction> aborted,
     long from,
     long next,
-    @Nullable String damage) {
+    @Nullable String damage,
+    Source source) {
+  /// The topic that the batches were fetched from. The feed may have moved on to its successor.
+  ///
+  /// @param clusterId null if unknown
+  /// @param topicId zero if unknown
+  public record Source(@Nullable String clusterId, Uuid topicId) {}
+
+  /// Creates a chunk of an unknown source.
+  public Chunk(
+      PartitionFeed feed,
+      ByteBuffer bytes,
+      List<AbortedTransaction> aborted,
+      long from,
+      long next,
+      @Nullable String damage) {
+    this(feed, bytes, aborted, from, next, damage, new Source(null, Uuid.ZERO));
+  }
+
   /// Returns an empty chunk for records that were deleted before they were read.
   public static Chunk gap(PartitionFeed feed, long from, long next) {
     return new Chunk(feed, ByteBuffer.allocate(0), List.of(), from, next, null);

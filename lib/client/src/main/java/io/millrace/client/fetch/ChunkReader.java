@@ -2,8 +2,10 @@ package io.millrace.client.fetch;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.record.CodecLibraries;
+import io.millrace.client.internal.record.FetchedHeaders;
 import io.millrace.client.internal.record.RecordAdmission;
 import io.millrace.client.internal.record.StoredRecords;
+import io.millrace.client.record.Header;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
@@ -16,14 +18,17 @@ import io.millrace.protocol.record.RecordBatches;
 import io.millrace.protocol.record.RecordCursor;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the records of a [Chunk]. Skips records before the fetch offset, records of aborted
 /// transactions, and transaction markers.
 public final class ChunkReader implements AutoCloseable {
   private final TopicPartition partition;
+  private final UnaryOperator<List<Header>> marking;
   private final long next;
 
   /// The next offset to return.
@@ -46,6 +51,9 @@ public final class ChunkReader implements AutoCloseable {
 
   ChunkReader(Chunk chunk) {
     this.partition = chunk.feed().partition();
+    this.marking =
+        FetchedHeaders.marking(
+            chunk.source().clusterId(), partition.topic(), chunk.source().topicId());
     this.from = chunk.from();
     this.next = chunk.next();
     this.damage = chunk.damage();
@@ -144,7 +152,7 @@ public final class ChunkReader implements AutoCloseable {
   }
 
   private StoredRecord<byte[], byte[]> record(RecordCursor record) {
-    StoredRecord<byte[], byte[]> stored = StoredRecords.of(partition, batch, record);
+    StoredRecord<byte[], byte[]> stored = StoredRecords.of(partition, batch, record, marking);
     from = record.offset() + 1;
     return stored;
   }

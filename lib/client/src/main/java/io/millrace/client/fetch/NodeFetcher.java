@@ -325,7 +325,8 @@ final class NodeFetcher implements Closeable {
             aborted == null ? List.of() : aborted,
             from.position(),
             intact.next(),
-            null),
+            null,
+            new Chunk.Source(cluster.metadata().view().clusterId(), from.topic())),
         epoch(feed, intact.epoch()));
   }
 

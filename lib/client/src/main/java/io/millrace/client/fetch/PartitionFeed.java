@@ -29,8 +29,6 @@ public final class PartitionFeed {
   @GuardedBy("lock")
   private @Nullable FetchPosition before;
 
-  private volatile Uuid firstTopic = Uuid.ZERO;
-
   @GuardedBy("lock")
   private long held;
 
@@ -67,7 +65,8 @@ public final class PartitionFeed {
   PartitionFeed(TopicPartition partition, long position, ReadAhead ahead, Sink sink) {
     this.partition = partition;
     this.ahead = ahead;
-    this.fetchPosition = new FetchPosition(Uuid.ZERO, position, -1);
+    this.fetchPosition = new FetchPosition(sink.topicOfStart(), position, -1);
+    this.isConfirmed = !sink.topicOfStart().isZero();
     this.sink = sink;
   }
 
@@ -83,11 +82,6 @@ public final class PartitionFeed {
   /// Returns the id of the topic being fetched; zero while unknown.
   public Uuid topic() {
     return fetchPosition().topic;
-  }
-
-  /// Returns the id that the topic had when fetching began; zero while unknown.
-  public Uuid firstTopic() {
-    return firstTopic;
   }
 
   FetchPosition fetchPosition() {
@@ -118,10 +112,6 @@ public final class PartitionFeed {
         isConfirmed = false;
       } else {
         fetchPosition = new FetchPosition(topic, fetchPosition.position, fetchPosition.epoch);
-      }
-      if (firstTopic.isZero()) {
-        firstTopic = topic;
-        isConfirmed = sink.isBoundToFirstTopic();
       }
     } finally {
       lock.unlock();

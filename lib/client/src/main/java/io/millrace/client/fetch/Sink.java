@@ -1,6 +1,7 @@
 package io.millrace.client.fetch;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.protocol.Uuid;
 
 /// Receives a partition's fetched data. Called on the fetch task, so it must not block.
 public interface Sink {
@@ -15,10 +16,10 @@ public interface Sink {
   /// the feed is closed.
   default void renewed(PartitionFeed feed) {}
 
-  /// Whether the start position holds only for the first topic id that the feed learns. Otherwise
-  /// the id may still change until a broker confirms it, because cached metadata can be stale.
-  default boolean isBoundToFirstTopic() {
-    return false;
+  /// Returns the id of the topic that the start position belongs to. If it is zero, the id may
+  /// change until a broker confirms it, because cached metadata can be stale.
+  default Uuid topicOfStart() {
+    return Uuid.ZERO;
   }
 
   /// The topic was deleted. Fetching resumes if it is recreated, unless the feed is closed. May be

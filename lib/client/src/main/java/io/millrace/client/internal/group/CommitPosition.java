@@ -1,6 +1,7 @@
 package io.millrace.client.internal.group;
 
 import io.millrace.protocol.Uuid;
+import java.util.Collection;
 
 /// A partition's position to commit.
 ///
@@ -11,5 +12,10 @@ import io.millrace.protocol.Uuid;
 public record CommitPosition(Uuid topic, long offset, int leaderEpoch) {
   public CommitPosition(Uuid topic, long offset) {
     this(topic, offset, -1);
+  }
+
+  /// Whether a request can identify all these topics by id. It cannot mix ids and names.
+  public static boolean haveTopicIds(Collection<CommitPosition> positions) {
+    return positions.stream().noneMatch(each -> each.topic.isZero());
   }
 }

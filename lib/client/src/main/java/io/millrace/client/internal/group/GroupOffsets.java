@@ -23,6 +23,7 @@ import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseGroup
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponsePartitions;
 import io.millrace.protocol.message.OffsetFetchResponse.OffsetFetchResponseTopics;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -73,7 +74,7 @@ public final class GroupOffsets {
     if (offsets.isEmpty()) {
       return ErrorCode.NONE;
     }
-    boolean hasIds = offsets.values().stream().noneMatch(done -> done.topic().isZero());
+    boolean hasIds = CommitPosition.haveTopicIds(offsets.values());
     OffsetCommitRequest request =
         OffsetCommitRequest.builder()
             .groupId(groupId)
@@ -144,35 +145,60 @@ public final class GroupOffsets {
 
   /// Returns the committed offsets of these partitions, omitting partitions without one.
   public Map<TopicPartition, Long> committed(Collection<TopicPartition> partitions) {
-    return withoutEpochs(committedWithEpochs(partitions));
+    return committedByName(topics(partitions));
   }
 
-  /// Returns the committed offsets of these partitions with their leader epochs.
-  public Map<TopicPartition, CommitPosition> committedWithEpochs(
-      Collection<TopicPartition> partitions) {
-    return fetch(topics(partitions), NEWEST_FETCH);
+  /// Returns the offsets committed for the topics with these ids, or offset -1 where there is none.
+  /// Omits a topic that the coordinator does not have, and then refreshes the metadata. A cluster
+  /// without topic ids in offset fetches goes by the names.
+  public Map<TopicPartition, CommitPosition> committedByTopicId(
+      Map<TopicPartition, Uuid> partitions) {
+    Map<Uuid, String> names = new HashMap<>();
+    partitions.forEach((partition, id) -> names.put(id, partition.topic()));
+    List<OffsetFetchRequestTopics> wanted =
+        ByTopic.list(
+            partitions.entrySet(),
+            each -> new TopicIdentity(each.getKey().topic(), each.getValue()),
+            each -> each.getKey().partition(),
+            (topic, indexes) ->
+                OffsetFetchRequestTopics.builder()
+                    .name(topic.name())
+                    .topicId(topic.id())
+                    .partitionIndexes(indexes)
+                    .build());
+    Map<TopicPartition, CommitPosition> offsets = new TreeMap<>();
+    partitions.forEach((partition, id) -> offsets.put(partition, new CommitPosition(id, -1)));
+    for (var topic : fetch(wanted, names.containsKey(Uuid.ZERO) ? NEWEST_FETCH : FETCH_WITH_IDS)) {
+      String name =
+          topic.topicId().isZero() ? topic.name() : names.getOrDefault(topic.topicId(), "");
+      for (OffsetFetchResponsePartitions found : topic.partitions()) {
+        offsets.computeIfPresent(
+            new TopicPartition(name, found.partitionIndex()),
+            (partition, none) ->
+                found.errorCode() == ErrorCode.UNKNOWN_TOPIC_ID.code()
+                    ? null
+                    : new CommitPosition(
+                        none.topic(), found.committedOffset(), found.committedLeaderEpoch()));
+      }
+    }
+    if (offsets.size() < partitions.size()) {
+      cluster.metadata().refresh();
+    }
+    return offsets;
   }
 
-  /// Returns the offset committed for the topic with this id, or -1 if there is none. A cluster
-  /// without topic ids in offset fetches goes by the name.
-  ///
-  /// @throws ClientException.Refused with `UNKNOWN_TOPIC_ID` if the coordinator has no such topic
-  public long committed(TopicPartition partition, Uuid topic) {
-    var wanted =
-        OffsetFetchRequestTopics.builder()
-            .name(partition.topic())
-            .topicId(topic)
-            .partitionIndexes(List.of(partition.partition()));
-    return fetch(List.of(wanted.build()), FETCH_WITH_IDS).values().stream()
-        .mapToLong(CommitPosition::offset)
-        .findFirst()
-        .orElse(-1);
-  }
-
-  private static Map<TopicPartition, Long> withoutEpochs(
-      Map<TopicPartition, CommitPosition> committed) {
+  private Map<TopicPartition, Long> committedByName(
+      @Nullable List<OffsetFetchRequestTopics> topics) {
     Map<TopicPartition, Long> offsets = new TreeMap<>();
-    committed.forEach((partition, done) -> offsets.put(partition, done.offset()));
+    for (OffsetFetchResponseTopics topic : fetch(topics, NEWEST_FETCH)) {
+      for (OffsetFetchResponsePartitions partition : topic.partitions()) {
+        if (partition.committedOffset() >= 0) {
+          offsets.put(
+              new TopicPartition(topic.name(), partition.partitionIndex()),
+              partition.committedOffset());
+        }
+      }
+    }
     return offsets;
   }
 
@@ -185,7 +211,7 @@ public final class GroupOffsets {
 
   /// Returns all committed offsets.
   public Map<TopicPartition, Long> committed() {
-    return withoutEpochs(fetch(null, NEWEST_FETCH));
+    return committedByName(null);
   }
 
   /// Returns the topics for which the group has offsets, without waiting for open transactions.
@@ -241,7 +267,7 @@ public final class GroupOffsets {
     return "asking for the offsets of group '" + groupId + "'";
   }
 
-  private Map<TopicPartition, CommitPosition> fetch(
+  private List<OffsetFetchResponseTopics> fetch(
       @Nullable List<OffsetFetchRequestTopics> topics, int newest) {
     OffsetFetchResponse response =
         ask(
@@ -258,18 +284,7 @@ public final class GroupOffsets {
     if (error != ErrorCode.NONE) {
       throw ClientException.Refused.because(asking(), error, null);
     }
-    Map<TopicPartition, CommitPosition> offsets = new TreeMap<>();
-    for (OffsetFetchResponseTopics topic : group(response).topics()) {
-      for (OffsetFetchResponsePartitions partition : topic.partitions()) {
-        if (partition.committedOffset() >= 0) {
-          offsets.put(
-              new TopicPartition(topic.name(), partition.partitionIndex()),
-              new CommitPosition(
-                  Uuid.ZERO, partition.committedOffset(), partition.committedLeaderEpoch()));
-        }
-      }
-    }
-    return offsets;
+    return group(response).topics();
   }
 
   private OffsetFetchRequest request(int version, @Nullable List<OffsetFetchRequestTopics> topics) {
@@ -294,7 +309,7 @@ public final class GroupOffsets {
     return group.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
         .map(partition -> ErrorCode.forCode(partition.errorCode()))
-        .filter(each -> each != ErrorCode.NONE)
+        .filter(each -> each != ErrorCode.NONE && each != ErrorCode.UNKNOWN_TOPIC_ID)
         .findFirst()
         .orElse(ErrorCode.NONE);
   }

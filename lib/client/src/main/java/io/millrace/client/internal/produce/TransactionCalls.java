@@ -184,7 +184,7 @@ final class TransactionCalls {
                             .partitions(partitions)
                             .build()))
             .build();
-    boolean hasIds = offsets.values().stream().noneMatch(done -> done.topic().isZero());
+    boolean hasIds = CommitPosition.haveTopicIds(offsets.values());
     int newest = isSecondVersion ? (hasIds ? COMMIT_WITH_IDS : 5) : 4;
     call(
         CoordinatorKind.GROUP,

@@ -25,6 +25,7 @@ public final class TransactionalProducer implements Closeable {
   private static final String TRANSACTION_VERSION = "transaction.version";
 
   private final Duration timeout;
+  private final Cluster cluster;
   private final TransactionCalls calls;
   private final Producer producer;
   private final TransactionIdentity identity;
@@ -50,6 +51,7 @@ public final class TransactionalProducer implements Closeable {
       Cluster cluster, ProduceSettings settings, String id, Duration timeout) {
     this.timeout = timeout;
     boolean isSecondVersion = cluster.versions().featureLevel(TRANSACTION_VERSION) >= 2;
+    this.cluster = cluster;
     this.calls = new TransactionCalls(cluster, id, isSecondVersion);
     Relay relay = new Relay();
     this.identity = new TransactionIdentity(cluster, id, calls, relay);
@@ -147,6 +149,10 @@ public final class TransactionalProducer implements Closeable {
       hasOffsets = true;
       calls.addOffsets(last, groupId, member, offsets);
     }
+  }
+
+  public @Nullable String clusterId() {
+    return cluster.metadata().view().clusterId();
   }
 
   /// Whether the cluster lets [#commitRead] identify topics by id. Then every other request for

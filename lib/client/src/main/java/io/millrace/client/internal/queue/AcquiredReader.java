@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the acquired records in a partition's batches. The batches may have other records too, and
@@ -100,7 +101,7 @@ public final class AcquiredReader {
           held.add(
               Held.of(
                   partition,
-                  StoredRecords.of(partition.name(), batch, record),
+                  StoredRecords.of(partition.name(), batch, record, UnaryOperator.identity()),
                   ranges.get(range).deliveryCount()));
           next = offset + 1;
           heldBytes += RecordAdmission.bytesOf(record);

@@ -8,6 +8,7 @@ import io.millrace.protocol.record.RecordCursor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Copies records out of their batches.
@@ -15,8 +16,13 @@ public final class StoredRecords {
   private StoredRecords() {}
 
   /// Returns the record at the cursor's position.
+  ///
+  /// @param marking may wrap the headers, see [FetchedHeaders]
   public static StoredRecord<byte[], byte[]> of(
-      TopicPartition partition, BatchCursor batch, RecordCursor record) {
+      TopicPartition partition,
+      BatchCursor batch,
+      RecordCursor record,
+      UnaryOperator<List<Header>> marking) {
     List<Header> headers = List.of();
     if (record.headerCount() > 0) {
       headers = new ArrayList<>(record.headerCount());
@@ -32,7 +38,7 @@ public final class StoredRecords {
         record.timestamp(),
         bytes(record.key()),
         bytes(record.value()),
-        headers);
+        marking.apply(headers));
   }
 
   private static byte @Nullable [] bytes(@Nullable ByteBuffer source) {

@@ -12,7 +12,6 @@ import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -45,8 +44,11 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
 
   volatile @Nullable PartitionFeed feed;
 
-  /// The offset at which the task started.
-  volatile long start;
+  /// The position at which the task started.
+  volatile CommitPosition start = new CommitPosition(Uuid.ZERO, 0);
+
+  /// The id of the topic in which the group turned out to have no offset; null before that.
+  volatile @Nullable Uuid topicWithoutOffset;
 
   /// The group's committed offset; -1 if there is none.
   volatile long committed = -1;
@@ -93,19 +95,23 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
     }
     ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
     return new Chunk(
-        chunk.feed(), copy, chunk.aborted(), chunk.from(), chunk.next(), chunk.damage());
+        chunk.feed(),
+        copy,
+        chunk.aborted(),
+        chunk.from(),
+        chunk.next(),
+        chunk.damage(),
+        chunk.source());
   }
 
-  /// If the id was only stale, [#restart] finds the same committed offset again.
   @Override
-  public boolean isBoundToFirstTopic() {
-    return true;
+  public Uuid topicOfStart() {
+    return start.topic();
   }
 
   /// Returns the id of the topic that the task's offsets belong to; zero while unknown.
   private Uuid topicOfOffsets() {
-    PartitionFeed read = feed;
-    return topic.isZero() && read != null ? read.firstTopic() : topic;
+    return topic.isZero() ? start.topic() : topic;
   }
 
   @Override
@@ -173,34 +179,33 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
 
   /// Returns the position at which an outdated partition must restart. The old committed offset
   /// could skip records: the first ones of a recreated topic, or those appended after a truncation.
-  /// Returns null if the partition of a recreated topic is not this member's, or not yet.
+  /// Returns null if the topic is deleted, or if the partition of its successor is not yet this
+  /// member's.
   ///
   /// @param done the offset that the task has reached; -1 if the task commits its own offsets
   @Nullable CommitPosition restart(long done) {
     Origin origin = origin();
-    if (!origin.isGone()) {
-      return new CommitPosition(
-          origin.topic(), origin.inLog(done < 0 ? Math.max(start, committed()) : done));
+    if (!origin.isGone() && done >= 0) {
+      return new CommitPosition(origin.topic(), origin.inLog(done));
+    } else if (!origin.isGone()) {
+      CommitPosition stored = fetchCommitted(origin.topic());
+      return stored == null
+          ? null
+          : new CommitPosition(
+              origin.topic(), origin.inLog(Math.max(start.offset(), stored.offset())));
     }
     // The original topic may have been undeleted. If the metadata only lags, its id is refused.
     boolean isBack = origin.isNamed() && TransactionalProducer.commitsById(cluster);
     Uuid successor = isBack ? origin.topic() : origin.successor();
-    if (!commits.isOwner(partition, successor)) {
+    // Another member may have consumed the new topic in the meantime.
+    CommitPosition stored =
+        commits.isOwner(partition, successor) ? fetchCommitted(successor) : null;
+    if (stored == null) {
       return null;
     }
-    try {
-      // Another member may have consumed the new topic in the meantime.
-      long stored = offsets.committed(partition, successor);
-      long first = isBack ? start : 0;
-      return new CommitPosition(successor, stored < 0 || mayBeOfOldTopic(stored) ? first : stored);
-    } catch (ClientException.Refused e) {
-      if (!Commits.isAboutMissingTopic(e)) {
-        throw e;
-      }
-      commits.report(e.getMessage(), e);
-      cluster.metadata().refresh();
-      return null;
-    }
+    long first = isBack ? start.offset() : 0;
+    boolean isValid = stored.offset() >= 0 && !mayBeOfOldTopic(stored.offset());
+    return new CommitPosition(successor, isValid ? stored.offset() : first);
   }
 
   /// Whether this member may have committed the offset for the old topic, and the cluster has
@@ -225,7 +230,16 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
 
   @Override
   public long committed() {
-    return offsets.committed(List.of(partition)).getOrDefault(partition, -1L);
+    CommitPosition stored = fetchCommitted(topicOfOffsets());
+    if (stored == null) {
+      throw new ClientException.Aborted(partition + " was deleted", null);
+    }
+    return stored.offset();
+  }
+
+  /// Returns null if the coordinator has no topic with this id.
+  private @Nullable CommitPosition fetchCommitted(Uuid topicId) {
+    return offsets.committedByTopicId(Map.of(partition, topicId)).get(partition);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.millrace.client.internal.group.FixedPartitions;
 import io.millrace.client.internal.group.GroupOffsets;
 import io.millrace.client.internal.group.Membership;
 import io.millrace.client.internal.observe.MetricValues;
+import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.client.internal.produce.ProduceSettings;
 import io.millrace.client.observe.ClientEvent;
 import io.millrace.client.observe.Metric;
@@ -18,7 +19,6 @@ import io.millrace.host.Host;
 import io.millrace.host.StopSignal;
 import io.millrace.host.Tasks;
 import io.millrace.protocol.TopicPartition;
-import io.millrace.protocol.Uuid;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,7 +58,7 @@ public final class GroupWork implements Membership.Owner, Work {
   private final WorkSettings settings;
   private final Fetcher fetcher;
   private final GroupOffsets offsets;
-  private final FreshPartitions fresh;
+  private final PartitionStarter starter;
   private final boolean commitsStart;
   private final PartitionTaskFactory taskFactory;
   private final Listener listener;
@@ -117,14 +117,13 @@ public final class GroupWork implements Membership.Owner, Work {
     }
   }
 
-  private final class FreshOwner implements FreshPartitions.Owner {
+  private final class StarterOwner implements PartitionStarter.Owner {
     @Override
     public List<AssignedPartition> begin(
-        List<AssignedPartition> given, Map<TopicPartition, Long> positions) {
-      Map<TopicPartition, CommitPosition> starts = new TreeMap<>();
-      positions.forEach(
-          (partition, offset) -> starts.put(partition, new CommitPosition(Uuid.ZERO, offset)));
-      return GroupWork.this.begin(given, starts, false);
+        List<AssignedPartition> given,
+        Map<TopicPartition, CommitPosition> positions,
+        boolean areCommitted) {
+      return GroupWork.this.begin(given, positions, areCommitted);
     }
 
     @Override
@@ -245,7 +244,7 @@ public final class GroupWork implements Membership.Owner, Work {
     this.commits =
         new Commits(cluster, offsets, parts.instanceId, () -> membership, this::noteCommitted);
 
-    this.fresh = new FreshPartitions(cluster, parts.start, stop, new FreshOwner());
+    this.starter = new PartitionStarter(parts, taskFactory, stop, new StarterOwner());
     this.committing = cluster.host().tasks().start("commits", this::autoCommit);
     cluster.host().tasks().start("watch of handlers", this::watchHandlers);
     MetricValues metrics = cluster.observation().metrics();
@@ -267,7 +266,7 @@ public final class GroupWork implements Membership.Owner, Work {
   @Override
   public void assigned(Set<TopicPartition> partitions) {
     try {
-      fresh.begin(begin(rebalances.assign(() -> hold(partitions)), committed(partitions), true));
+      starter.begin(rebalances.assign(() -> hold(partitions)));
     } catch (InterruptedException e) {
       throw new ClientException.Interrupted("taking over partitions");
     }
@@ -286,41 +285,6 @@ public final class GroupWork implements Membership.Owner, Work {
     } finally {
       lock.unlock();
     }
-  }
-
-  /// Fetches the committed offsets. Retries until stopped, because the group relies on this member.
-  private Map<TopicPartition, CommitPosition> committed(Set<TopicPartition> partitions)
-      throws InterruptedException {
-    int failures = 0;
-    do {
-      try {
-        taskFactory.takeOver(partitions);
-        Map<TopicPartition, CommitPosition> committed = offsets.committedWithEpochs(partitions);
-        describeTopics(committed);
-        return committed;
-      } catch (ClientException.TimedOut e) {
-        // Retry.
-      }
-    } while (!stop.await(cluster.pause(failures++)));
-    return Map.of();
-  }
-
-  /// Fetches missing metadata, because a committed leader epoch is used only if the metadata
-  /// confirms it.
-  private void describeTopics(Map<TopicPartition, CommitPosition> committed) {
-    committed.entrySet().stream()
-        .filter(each -> each.getValue().leaderEpoch() >= 0)
-        .map(each -> each.getKey().topic())
-        .distinct()
-        .filter(topic -> cluster.metadata().view().topic(topic) == null)
-        .forEach(
-            topic -> {
-              try {
-                cluster.metadata().describe(topic, cluster.requestDeadline());
-              } catch (ClientException.Refused | ClientException.TimedOut e) {
-                // The fetcher starts without the epoch, and reports the topic's error.
-              }
-            });
   }
 
   /// Starts the partitions that have a position. Returns the others that are still assigned.
@@ -344,7 +308,7 @@ public final class GroupWork implements Membership.Owner, Work {
         }
         int epoch = each.validatedEpoch(position.leaderEpoch());
         each.epochs.begin(position.offset(), epoch);
-        each.start = position.offset();
+        each.start = position;
         PartitionTask work = taskFactory.create(each, position.offset());
         work.setPaused(pauses.has(each.partition));
         each.work = work;
@@ -379,6 +343,8 @@ public final class GroupWork implements Membership.Owner, Work {
     work.stop();
     finish(old, work, cluster.host().clock().deadlineIn(settings.handOver()));
     long done = work.release();
+    RetryTracker retries =
+        cluster.observation().retryTracker("restarting " + calls.subject() + ", " + old.partition);
     for (int failures = 0; isStillAssigned(old); failures++) {
       try {
         CommitPosition next = old.restart(done);
@@ -386,10 +352,14 @@ public final class GroupWork implements Membership.Owner, Work {
             && commits.commit(
                 () -> isStillAssigned(old) ? Map.of(old.partition, next) : Map.of())) {
           List<AssignedPartition> unused = begin(replace(old), Map.of(old.partition, next), true);
+          retries.end();
           return;
         }
+        // Nothing fetches the topic now, so the client would not learn of its successor.
+        cluster.metadata().follow(old.partition.topic());
+        retries.retry("its topic does not exist, or the group has not assigned the new one", null);
       } catch (ClientException.TimedOut e) {
-        // Retry.
+        retries.retry(e);
       } catch (ClientException e) {
         failedUnlessStopped(e);
         return;

@@ -1,0 +1,144 @@
+package io.millrace.scenarios.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.broker.fixture.ClusterFixture;
+import io.millrace.client.Client;
+import io.millrace.client.Records;
+import io.millrace.client.Subscription;
+import io.millrace.client.Transaction;
+import io.millrace.client.Transactions;
+import io.millrace.client.admin.NewTopic;
+import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.record.FetchedHeaders;
+import io.millrace.client.record.Header;
+import io.millrace.client.record.NewRecord;
+import io.millrace.client.record.StoredRecord;
+import io.millrace.protocol.Uuid;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TransactionDoneTest {
+  private interface Body {
+    void run(ClusterFixture scenario, Client client, Transactions transactions) throws Exception;
+  }
+
+  private static void run(Body body) {
+    try (ClusterFixture scenario = new ClusterFixture(1)) {
+      scenario.run(
+          () -> {
+            try (Client client = scenario.connect(true);
+                Transactions transactions = client.transactions("sums")) {
+              body.run(scenario, client, transactions);
+            } catch (Exception e) {
+              throw new AssertionError(e);
+            }
+          });
+    }
+  }
+
+  /// Creates a topic with a record without headers and one with a header, and reads both.
+  private static List<StoredRecord<String, String>> create(Client client, String topic) {
+    client.admin().topics().create(NewTopic.of(topic).withPartitions(1));
+    client.topic(topic).send("key", "plain");
+    client.topic(topic).send(NewRecord.of("key", "").withHeaders(List.of(Header.of("a", "b"))));
+    return read(client, topic);
+  }
+
+  private static List<StoredRecord<String, String>> read(Client client, String topic) {
+    List<StoredRecord<String, String>> read = new ArrayList<>();
+    try (Records<String, String> records = client.topic(topic).read().untilEnd()) {
+      records.forEach(read::add);
+    }
+    return read;
+  }
+
+  private static Collection<Long> offsets(Client client, String group) {
+    return client.admin().groups().offsets(group).values();
+  }
+
+  @Test
+  void aRecordOfADeletedTopicFailsTheTransaction() {
+    run(
+        (_, client, transactions) -> {
+          List<StoredRecord<String, String>> old = create(client, "news");
+          client.admin().topics().create(NewTopic.of("results"));
+          client.admin().topics().delete("news");
+          assertThat(create(client, "news")).hasSameSizeAs(old).hasSize(2);
+          // Its offset has no topic id, and must not take the id from the others.
+          var built = new StoredRecord<>("results", 0, 0, -1, 0, "", "", List.of());
+          for (var record : old) {
+            assertThatThrownBy(
+                    () ->
+                        transactions.run(
+                            transaction -> {
+                              transaction.send(client.topic("results"), "key", "sum");
+                              transaction.done("readers", built);
+                              transaction.done("readers", record);
+                            }))
+                .isInstanceOf(ClientException.Refused.class)
+                .hasMessageContaining("[news-0]: a topic was deleted after its records were read");
+          }
+          assertThat(offsets(client, "readers")).isEmpty();
+          assertThat(read(client, "results")).isEmpty();
+        });
+  }
+
+  @Test
+  void aRecordOfTheSuccessorReplacesAHigherOffsetOfTheDeletedTopic() {
+    run(
+        (_, client, transactions) -> {
+          var old = create(client, "news").getLast();
+          client.admin().topics().delete("news");
+          var first = create(client, "news").getFirst();
+          transactions.run(
+              transaction -> List.of(old, first).forEach(each -> transaction.done("g", each)));
+          assertThat(offsets(client, "g")).containsExactly(1L);
+        });
+  }
+
+  @Test
+  void aRecordOfAnotherClusterOrWithBorrowedHeadersIsCommittedByName() {
+    List<Header> foreign =
+        FetchedHeaders.marking("elsewhere", "news", new Uuid(1, 2)).apply(List.of());
+    run(
+        (_, client, transactions) -> {
+          var other = create(client, "other").getFirst();
+          assertThat(create(client, "news").getFirst().headers()).isEqualTo(List.of());
+          long offset = 0;
+          for (List<Header> headers : List.of(foreign, other.headers())) {
+            var built = new StoredRecord<>("news", 0, offset++, -1, 0, "", "", headers);
+            transactions.run(transaction -> transaction.done("g", built));
+            assertThat(offsets(client, "g")).containsExactly(offset);
+          }
+        });
+  }
+
+  @Test
+  void anExactlyOnceHandlerCommitsForAnotherGroupAndNotAfterItHasReturned() {
+    run(
+        (scenario, client, _) -> {
+          var first = create(client, "news").getFirst();
+          List<Transaction> ended = new ArrayList<>();
+          try (Subscription _ =
+              client
+                  .topic("news")
+                  .consume("own")
+                  .startExactlyOnce(
+                      (record, transaction) -> {
+                        transaction.done(record.offset() == 0 ? "other" : "own", record);
+                        ended.add(transaction);
+                      })) {
+            scenario.sleep(Duration.ofSeconds(20));
+          }
+          assertThat(offsets(client, "own")).containsExactly(2L);
+          assertThat(offsets(client, "other")).containsExactly(1L);
+          assertThatIllegalStateException().isThrownBy(() -> ended.getFirst().done("other", first));
+        });
+  }
+}
