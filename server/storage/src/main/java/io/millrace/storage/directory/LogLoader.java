@@ -22,6 +22,8 @@ import io.millrace.storage.recovery.RecoveryCase;
 import io.millrace.storage.recovery.RestoredSegments;
 import io.millrace.storage.recovery.SegmentTails;
 import io.millrace.storage.segment.Deletions;
+import io.millrace.storage.segment.Segment;
+import io.millrace.storage.segment.SegmentState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -158,7 +160,9 @@ final class LogLoader {
     LogRecovery.Opened opened;
     if (isThere) {
       // A log that cannot be opened cannot be read or trimmed either.
-      try (LogFileLimit.Exemption _ = home.reserve().logFiles().exempt(path)) {
+      long bytes =
+          state == null ? 0 : state.segments().stream().mapToLong(SegmentState::sizeInBytes).sum();
+      try (LogFileLimit.Exemption _ = home.reserve().logFiles().exemptToFree(path, bytes)) {
         if (state == null) {
           // A creation that has failed halfway has made neither of these durable.
           PartitionMetadata.write(disk, path, found);
@@ -167,6 +171,7 @@ final class LogLoader {
         }
         opened = open(partition, path, config, state, true);
       }
+      tryWriteTransactionIndex(opened.segments().getLast());
       if (isUnflushed && !opened.findings().cases().contains(RecoveryCase.CLEAN)) {
         tryWriteId(path, found);
       }
@@ -177,6 +182,17 @@ final class LogLoader {
     long highWatermark = state == null || !isThere ? 0 : state.offsets().highWatermark();
     return new PartitionLog(
         home, partition, found, path, config, opened, isUnflushed, highWatermark);
+  }
+
+  /// Without space, the entries stay in memory, and the next start collects them again.
+  private void tryWriteTransactionIndex(Segment active) throws IOException {
+    try {
+      if (home.reserve().logFiles().admitsOptional()) {
+        active.transactionIndex().file().writePending();
+      }
+    } catch (DiskFullException e) {
+      LOG.debug("no space for the transaction index of {}", active, e);
+    }
   }
 
   /// A power loss may have emptied the file.

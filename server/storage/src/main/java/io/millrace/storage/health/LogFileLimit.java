@@ -42,13 +42,21 @@ public final class LogFileLimit {
   /// Runs a job that must precede the deletion of `bytes` from the directory `log`, with a lower
   /// limit.
   public void whileFreeing(Path log, long bytes, Helpers.Job job) throws IOException {
-    if (bytes >= LARGE_SEGMENT_BYTES || reserve.keepsFree(1.0 / 32, 0)) {
-      try (Exemption _ = exempt(log)) {
-        job.run();
-      }
-    } else {
+    try (Exemption _ = exemptToFree(log, bytes)) {
       job.run();
     }
+  }
+
+  /// Lowers the limit for the directory `log`, in which `bytes` can be deleted afterwards.
+  /// Thousands of small logs would take more than they can free, so those still leave a part of the
+  /// reserve.
+  public Exemption exemptToFree(Path log, long bytes) {
+    return mayExempt(bytes) ? exempt(log) : () -> {};
+  }
+
+  /// Whether [#exemptToFree] has an effect.
+  public boolean mayExempt(long bytes) {
+    return bytes >= LARGE_SEGMENT_BYTES || reserve.keepsFree(1.0 / 32, 0);
   }
 
   /// Lifts the limit for the directory `log` until the result is closed.

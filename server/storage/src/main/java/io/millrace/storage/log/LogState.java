@@ -533,8 +533,6 @@ public final class LogState implements LogView {
   /// These files are not forced, so recovery copes without them.
   private void writeFiles(boolean isClosing) throws IOException {
     try {
-      // The next start would have to write this one anyway.
-      segments.active().transactionIndex().file().writePending();
       if (!reserve.logFiles().admitsOptional()) {
         return;
       }

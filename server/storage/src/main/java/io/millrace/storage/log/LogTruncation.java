@@ -76,8 +76,12 @@ final class LogTruncation {
   static LogTruncation run(LogHome home, Path path, LogState state, Cut cut, LookUps lookUps)
       throws LogDirectoryFailedException, LogDirectoryFullException, DamagedBatchException {
     LogTruncation truncation = new LogTruncation(home, path, state);
-    // It checks the space itself, and a refusal halfway would fail the directory.
-    try (LogFileLimit.Exemption _ = home.reserve().logFiles().exempt(path)) {
+    LogFileLimit limit = home.reserve().logFiles();
+    if (!cut.isReset() && !limit.mayExempt(state.segments().active().sizeInBytes())) {
+      throw home.reserve().refusal();
+    }
+    // A refusal halfway would fail the directory.
+    try (LogFileLimit.Exemption _ = limit.exempt(path)) {
       state.segments().active().file().drain();
       truncation.mark(cut);
       long first = state.segments().first().baseOffset();

@@ -107,7 +107,8 @@ final class RecoveredProducers {
       replay(segments, new ProducerStates(maxProducers)).load(files, from).run(indexes);
     }
     replay.run(indexes);
-    for (Segment segment : segments) {
+    // The entries of the last segment can stay in memory, as those of later markers do.
+    for (Segment segment : segments.subList(0, segments.size() - 1)) {
       segment.transactionIndex().file().writePending();
     }
     return new Collected(states, replay.snapshotOffset());

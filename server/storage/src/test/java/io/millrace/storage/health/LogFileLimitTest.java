@@ -173,6 +173,30 @@ final class LogFileLimitTest {
   }
 
   @Test
+  void aStartLeavesTheIndexesOfAbortedTransactionsInMemory() {
+    run(
+        () -> {
+          LogDirectory directory = open();
+          for (int i = 0; i < LOGS; i++) {
+            PartitionLog log = log(directory, i, Fixture.CONFIG);
+            Fixture.appendInTransaction(log, 7, 0, 0, 1);
+            Fixture.end(log, 7, 0, false);
+          }
+          leave(RESERVE);
+          for (int start = 0; start < 2; start++) {
+            directory.close();
+            directory = open();
+            for (int i = 0; i < LOGS; i++) {
+              assertThat(log(directory, i, Fixture.CONFIG).localAbortedTransactions(0, 2))
+                  .hasSize(1);
+            }
+            assertThat(free()).isGreaterThan(RESERVE / 2);
+          }
+          directory.close();
+        });
+  }
+
+  @Test
   void aLogIsTruncatedInTheLastSixteenth() {
     run(
         () -> {
@@ -183,6 +207,9 @@ final class LogFileLimitTest {
             Fixture.appendInTransaction(log, producer, 0, 0, 1);
             Fixture.end(log, producer, 0, false);
           }
+          leave(RESERVE / 40);
+          assertThatThrownBy(() -> log.truncateTo(10))
+              .isInstanceOf(LogDirectoryFullException.class);
           leave(RESERVE / 17);
           log.truncateTo(10);
           directory.close();
