@@ -358,8 +358,9 @@ class RecreatedTopicTest {
     assertThat(handled).containsExactly(SLOW, "new0");
   }
 
-  @Test
-  void deleteFindsTheSuccessorWhileABrokerListsTheDeletedTopic() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deleteFindsTheSuccessorWhileABrokerListsTheDeletedTopic(boolean purges) {
     List<MetadataResponse> withTopic = new ArrayList<>();
     Tap lag =
         exchange -> {
@@ -374,14 +375,20 @@ class RecreatedTopicTest {
                 });
           }
         };
-    try (ClusterFixture scenario = new ClusterFixture(1)) {
+    try (ClusterFixture scenario = new ClusterFixture(1, "deleted.topic.retention.ms", "3600000")) {
       scenario.run(
           () -> {
             try (Client client = scenario.connect(lag)) {
-              for (int i = 0; i < 2; i++) {
-                client.admin().topics().create(NewTopic.of("news"));
-                client.admin().topics().delete("news");
+              var topics = client.admin().topics();
+              topics.create(NewTopic.of("news"));
+              topics.delete("news");
+              topics.create(NewTopic.of("news"));
+              if (purges) {
+                topics.purge("news");
+              } else {
+                topics.delete("news");
               }
+              assertThat(topics.listLatestDeleted()).hasSize(purges ? 0 : 2);
             }
           });
       assertThat(scenario.cluster.image().topic("news")).isEmpty();

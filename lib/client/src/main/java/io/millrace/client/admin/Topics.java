@@ -201,14 +201,20 @@ public final class Topics {
   /// Deletes a topic for good, and all deleted topics that had its name.
   public void purge(String topic) {
     List<DeletedTopic> deleted = trash.list(topic);
-    Optional<TopicView> live = find(topic);
-    if (!trash.isSupported() || (live.isEmpty() && deleted.isEmpty())) {
-      delete(topic);
-      // The queried broker may not have known the topic yet.
-      deleted = trash.list(topic);
+    Optional<TopicView> live = trash.isSupported() ? findCurrent(topic) : Optional.empty();
+    if (live.isPresent()) {
+      trash.purge(topic, live.get().id());
+      cluster.metadata().noteGone(live.get());
     } else {
-      live.ifPresent(found -> trash.purge(topic, found.id()));
-      live.ifPresent(cluster.metadata()::noteGone);
+      // The queried broker may not know the topic yet.
+      try {
+        delete(topic);
+        deleted = trash.list(topic);
+      } catch (ClientException.Refused e) {
+        if (deleted.isEmpty() || e.code() != ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+          throw e;
+        }
+      }
     }
     deleted.forEach(this::purge);
   }
