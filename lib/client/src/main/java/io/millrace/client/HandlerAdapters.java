@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.internal.produce.TransactionalProducer;
@@ -16,6 +17,7 @@ import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Checkpoint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes records for the application's handlers, and dead-letters or skips records that have
@@ -61,7 +63,10 @@ record HandlerAdapters<K, V>(
   TransactionHandler transactional(Consumption.TransactionalHandler<K, V> handler) {
     return new TransactionHandler() {
       @Override
-      public void handle(StoredRecord<byte[], byte[]> record, TransactionalProducer producer)
+      public void handle(
+          StoredRecord<byte[], byte[]> record,
+          TransactionalProducer producer,
+          Supplier<Member> member)
           throws Exception {
         Transaction transaction = new Transaction(producer);
         try {
@@ -69,7 +74,7 @@ record HandlerAdapters<K, V>(
         } finally {
           transaction.end();
         }
-        transaction.commitOffsetsUnlessOf(groupId);
+        transaction.commitOffsets(groupId, member.get(), record);
       }
 
       @Override

@@ -10,8 +10,8 @@ import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class Transaction {
   private final TransactionalProducer producer;
   private final Map<TopicPartition, CommitPosition> offsets = new TreeMap<>();
+  private final Map<String, Uuid> topicIds = new TreeMap<>();
+
+  /// Whether records of two topics with the same name were passed to [#done].
+  private boolean hasDeletedTopic;
+
   private @Nullable String groupId;
   private volatile boolean hasEnded;
 
@@ -53,21 +58,15 @@ public final class Transaction {
           "a transaction can commit offsets for only one group, which is " + groupId);
     }
     groupId = group;
+    TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+    Uuid topic = FetchedHeaders.topicId(record, producer.clusterId());
+    if (!topic.isZero() && !topicIds.computeIfAbsent(record.topic(), name -> topic).equals(topic)) {
+      hasDeletedTopic = true;
+    }
     offsets.merge(
-        new TopicPartition(record.topic(), record.partition()),
-        new CommitPosition(
-            FetchedHeaders.topicId(record, producer.clusterId()),
-            record.offset() + 1,
-            record.leaderEpoch()),
-        Transaction::later);
-  }
-
-  /// A reader that follows a recreated topic passes records of both topics, the new one last.
-  private static CommitPosition later(CommitPosition first, CommitPosition second) {
-    boolean isRecreated =
-        CommitPosition.haveTopicIds(List.of(first, second))
-            && !first.topic().equals(second.topic());
-    return isRecreated || second.offset() > first.offset() ? second : first;
+        partition,
+        new CommitPosition(topic, record.offset() + 1, record.leaderEpoch()),
+        (one, other) -> one.offset() >= other.offset() ? one : other);
   }
 
   /// Rejects further calls, which would end up in the next transaction.
@@ -75,34 +74,39 @@ public final class Transaction {
     hasEnded = true;
   }
 
-  /// Commits the offsets, unless they are for this group, whose member commits its own.
-  void commitOffsetsUnlessOf(String ownGroup) {
-    if (!ownGroup.equals(groupId)) {
-      commitOffsets();
+  /// Commits the offsets for a member of `ownGroup`, which commits that of `handled` itself.
+  void commitOffsets(String ownGroup, Member member, StoredRecord<?, ?> handled) {
+    boolean isOwn = ownGroup.equals(groupId);
+    if (isOwn) {
+      offsets.remove(new TopicPartition(handled.topic(), handled.partition()));
     }
+    commitOffsets(isOwn ? member : Member.NONE);
   }
 
-  void commitOffsets() {
+  void commitOffsets(Member member) {
     String group = groupId;
     if (group == null) {
       return;
+    } else if (hasDeletedTopic) {
+      throw deletedTopic(group);
     }
     // One request has either ids or names.
     Map<TopicPartition, CommitPosition> byId = new TreeMap<>();
     Map<TopicPartition, CommitPosition> byName = new TreeMap<>();
     offsets.forEach(
         (partition, done) -> (done.topic().isZero() ? byName : byId).put(partition, done));
-    producer.commitRead(group, Member.NONE, byName);
+    producer.commitRead(group, member, byName);
     try {
-      producer.commitRead(group, Member.NONE, byId);
+      producer.commitRead(group, member, byId);
     } catch (ClientException.Refused e) {
-      if (e.code() != ErrorCode.UNKNOWN_TOPIC_ID) {
-        throw e;
-      }
-      throw ClientException.Refused.because(
-          "committing offsets of group '%s' for %s".formatted(group, byId.keySet()),
-          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-          "a topic was deleted after its records were read. If it was recreated, read the new one");
+      throw e.code() == ErrorCode.UNKNOWN_TOPIC_ID ? deletedTopic(group) : e;
     }
+  }
+
+  private ClientException deletedTopic(String group) {
+    return ClientException.Refused.because(
+        "committing offsets of group '%s' for %s".formatted(group, topicIds.keySet()),
+        ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        "a topic was deleted after its records were read. If it was recreated, read the new one");
   }
 }

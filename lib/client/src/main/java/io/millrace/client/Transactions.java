@@ -1,6 +1,7 @@
 package io.millrace.client;
 
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.observe.CallbackScope;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import java.time.Duration;
@@ -52,7 +53,7 @@ public final class Transactions implements AutoCloseable {
       try {
         work.run(transaction);
         transaction.end();
-        transaction.commitOffsets();
+        transaction.commitOffsets(Member.NONE);
       } catch (Throwable e) {
         transaction.end();
         abort(e);

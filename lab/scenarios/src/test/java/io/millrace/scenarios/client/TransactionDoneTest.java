@@ -82,7 +82,7 @@ class TransactionDoneTest {
                               transaction.done("readers", record);
                             }))
                 .isInstanceOf(ClientException.Refused.class)
-                .hasMessageContaining("[news-0]: a topic was deleted after its records were read");
+                .hasMessageContaining("[news]: a topic was deleted after its records were read");
           }
           assertThat(offsets(client, "readers")).isEmpty();
           assertThat(read(client, "results")).isEmpty();
@@ -90,15 +90,18 @@ class TransactionDoneTest {
   }
 
   @Test
-  void aRecordOfTheSuccessorReplacesAHigherOffsetOfTheDeletedTopic() {
+  void aRecordOfTheSuccessorDoesNotHideOneOfTheDeletedTopic() {
     run(
         (_, client, transactions) -> {
-          var old = create(client, "news").getLast();
+          var old = create(client, "news").getFirst();
           client.admin().topics().delete("news");
-          var first = create(client, "news").getFirst();
-          transactions.run(
-              transaction -> List.of(old, first).forEach(each -> transaction.done("g", each)));
-          assertThat(offsets(client, "g")).containsExactly(1L);
+          var both = List.of(old, create(client, "news").getLast());
+          assertThatThrownBy(
+                  () ->
+                      transactions.run(
+                          transaction -> both.forEach(each -> transaction.done("g", each))))
+              .hasMessageContaining("a topic was deleted after its records were read");
+          assertThat(offsets(client, "g")).isEmpty();
         });
   }
 
@@ -120,10 +123,11 @@ class TransactionDoneTest {
   }
 
   @Test
-  void anExactlyOnceHandlerCommitsForAnotherGroupAndNotAfterItHasReturned() {
+  void anExactlyOnceHandlerCommitsFurtherOffsetsUntilItReturns() {
     run(
         (scenario, client, _) -> {
           var first = create(client, "news").getFirst();
+          var side = create(client, "side").getFirst();
           List<Transaction> ended = new ArrayList<>();
           try (Subscription _ =
               client
@@ -132,11 +136,14 @@ class TransactionDoneTest {
                   .startExactlyOnce(
                       (record, transaction) -> {
                         transaction.done(record.offset() == 0 ? "other" : "own", record);
+                        if (record.offset() > 0) {
+                          transaction.done("own", side);
+                        }
                         ended.add(transaction);
                       })) {
             scenario.sleep(Duration.ofSeconds(20));
           }
-          assertThat(offsets(client, "own")).containsExactly(2L);
+          assertThat(offsets(client, "own")).containsExactlyInAnyOrder(2L, 1L);
           assertThat(offsets(client, "other")).containsExactly(1L);
           assertThatIllegalStateException().isThrownBy(() -> ended.getFirst().done("other", first));
         });

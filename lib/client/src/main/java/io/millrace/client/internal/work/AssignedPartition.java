@@ -8,6 +8,7 @@ import io.millrace.client.fetch.PartitionFeed;
 import io.millrace.client.fetch.Sink;
 import io.millrace.client.internal.group.CommitPosition;
 import io.millrace.client.internal.group.GroupOffsets;
+import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -165,6 +166,11 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
   @Override
   public TopicPartition partition() {
     return partition;
+  }
+
+  @Override
+  public Member member() {
+    return commits.member();
   }
 
   private Origin origin() {

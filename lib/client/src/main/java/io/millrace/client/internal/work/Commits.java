@@ -132,14 +132,17 @@ final class Commits {
     };
   }
 
+  Member member() {
+    Membership joined = membership.get();
+    return joined == null ? Member.NONE : joined.member();
+  }
+
   /// Commits an offset in a transaction.
   ///
   /// @throws ClientException.Aborted if the group currently rejects the offset
   void commit(TransactionalProducer transaction, TopicPartition partition, CommitPosition done) {
-    Membership joined = membership.get();
-    Member member = joined == null ? Member.NONE : joined.member();
     try {
-      transaction.commitRead(offsets.groupId(), member, Map.of(partition, done));
+      transaction.commitRead(offsets.groupId(), member(), Map.of(partition, done));
     } catch (ClientException.Refused e) {
       if (isAboutMissingTopic(e)) {
         cluster.metadata().refresh();

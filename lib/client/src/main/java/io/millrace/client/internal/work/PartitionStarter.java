@@ -73,11 +73,13 @@ final class PartitionStarter {
   /// Starts the partitions that have a committed offset, and returns the others.
   private List<AssignedPartition> beginCommitted(List<AssignedPartition> given)
       throws InterruptedException {
+    cluster.metadata().followAll(given.stream().map(each -> each.partition.topic()).toList());
+    Deadline deadline = cluster.host().clock().deadlineIn(LEADER_TIMEOUT);
     given.stream()
         .filter(each -> currentTopic(each) == null)
         .map(each -> each.partition.topic())
         .distinct()
-        .forEach(this::describe);
+        .forEach(topic -> describe(topic, deadline));
     Map<TopicPartition, Uuid> unchecked = new TreeMap<>();
     for (AssignedPartition each : given) {
       Uuid topic = currentTopic(each);
@@ -96,9 +98,9 @@ final class PartitionStarter {
     return owner.begin(given, committed, true);
   }
 
-  private void describe(String topic) {
+  private void describe(String topic, Deadline deadline) {
     try {
-      cluster.metadata().describe(topic, cluster.requestDeadline());
+      cluster.metadata().describe(topic, deadline);
     } catch (ClientException.TimedOut e) {
       // The next attempt asks again.
     } catch (ClientException.Refused e) {

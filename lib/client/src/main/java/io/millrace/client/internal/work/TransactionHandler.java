@@ -1,11 +1,19 @@
 package io.millrace.client.internal.work;
 
+import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.client.record.StoredRecord;
+import java.util.function.Supplier;
 
 /// Handles a raw record in a transaction, which also commits its offset.
 public interface TransactionHandler {
-  void handle(StoredRecord<byte[], byte[]> record, TransactionalProducer transaction)
+  /// Handles one record.
+  ///
+  /// @param member returns the current identity with which to commit further offsets
+  void handle(
+      StoredRecord<byte[], byte[]> record,
+      TransactionalProducer transaction,
+      Supplier<Member> member)
       throws Exception;
 
   /// Dead-letters or skips a record whose last attempt has failed. Returns once its offset can be

@@ -6,6 +6,7 @@ import io.millrace.client.cluster.Cluster;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.fetch.Chunk;
 import io.millrace.client.fetch.PartitionFeed;
+import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.client.internal.produce.ProduceSettings;
 import io.millrace.client.internal.produce.TransactionalProducer;
@@ -33,6 +34,8 @@ final class TransactionWork implements PartitionTask {
   /// The group operations that the partition needs.
   interface Group {
     TopicPartition partition();
+
+    Member member();
 
     /// Returns the group's committed offset, or -1 if there is none.
     long committed();
@@ -385,7 +388,10 @@ final class TransactionWork implements PartitionTask {
         Throwable failure =
             calls
                 .monitor()
-                .call(List.of(record), attempt(record), () -> handler.handle(record, producer));
+                .call(
+                    List.of(record),
+                    attempt(record),
+                    () -> handler.handle(record, producer, group::member));
         if (failure != null) {
           return failure;
         }
