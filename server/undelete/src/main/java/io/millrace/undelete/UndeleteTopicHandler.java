@@ -3,6 +3,7 @@ package io.millrace.undelete;
 import io.millrace.broker.api.ControllerLink;
 import io.millrace.broker.api.LatestMetadata;
 import io.millrace.cluster.peer.PeerConnections;
+import io.millrace.host.Deadline;
 import io.millrace.listeners.request.ApiHandler;
 import io.millrace.listeners.request.Reply;
 import io.millrace.listeners.request.RequestContext;
@@ -37,6 +38,8 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
 
   /// A return epoch that no deletion has.
   private static final int NO_DELETION = -1;
+
+  private static final int MAX_ATTEMPTS = 5;
 
   @Override
   public ApiKey api() {
@@ -129,17 +132,7 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
       throws InterruptedException {
     String problem;
     try {
-      DescribeDeletedLogsResponse response =
-          (DescribeDeletedLogsResponse)
-              brokers.send(
-                  broker,
-                  ApiKey.DESCRIBE_DELETED_LOGS,
-                  (short) 0,
-                  DescribeDeletedLogsRequest.builder()
-                      .topicId(topic.id())
-                      .returnEpoch(topic.returnEpoch())
-                      .build(),
-                  link.clock().deadlineIn(REPORT_LIMIT));
+      DescribeDeletedLogsResponse response = describe(broker, topic);
       if (response.errorCode() == ErrorCode.NONE.code()) {
         return Optional.of(
             AlterTrashRequest.ReportingBroker.builder()
@@ -157,6 +150,32 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
         topic.name(),
         problem);
     return Optional.empty();
+  }
+
+  /// Asks again after a failure, because idle connections may predate the broker's last start.
+  private DescribeDeletedLogsResponse describe(int broker, DeletedTopic topic)
+      throws IOException, InterruptedException {
+    var request =
+        DescribeDeletedLogsRequest.builder()
+            .topicId(topic.id())
+            .returnEpoch(topic.returnEpoch())
+            .build();
+    Deadline deadline = link.clock().deadlineIn(REPORT_LIMIT);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return (DescribeDeletedLogsResponse)
+            brokers.send(broker, ApiKey.DESCRIBE_DELETED_LOGS, (short) 0, request, deadline);
+      } catch (IOException e) {
+        if (attempt == MAX_ATTEMPTS || link.clock().isPast(deadline)) {
+          throw e;
+        }
+        LOG.info(
+            "Asking broker {} again for its copies of '{}': {}",
+            broker,
+            topic.name(),
+            e.getMessage());
+      }
+    }
   }
 
   private static AlterTrashRequest.ReportedLog reported(
