@@ -45,10 +45,16 @@ final class FetchSession {
     static Requested of(PartitionFeed feed, ClusterView cluster) {
       PartitionFeed.FetchPosition fetchPosition = feed.fetchPosition();
       TopicView topic = cluster.topic(feed.partition().topic());
-      int leaderEpoch =
-          topic == null || !topic.id().equals(fetchPosition.topic()) || feed.preferredNode() >= 0
-              ? -1
-              : topic.partition(feed.partition().partition()).leaderEpoch();
+      int leaderEpoch;
+      if (topic == null || !topic.id().equals(fetchPosition.topic())) {
+        // The id may be back under another name. An undelete raises the epoch, so 0 is fenced.
+        leaderEpoch = 0;
+      } else {
+        leaderEpoch =
+            feed.preferredNode() >= 0
+                ? -1
+                : topic.partition(feed.partition().partition()).leaderEpoch();
+      }
       return new Requested(feed, fetchPosition, leaderEpoch, feed.maxFetchBytes());
     }
 
@@ -80,6 +86,10 @@ final class FetchSession {
       FetchRequest.Builder request, List<PartitionFeed> feeds, ClusterView cluster) {
     List<Requested> wanted = new ArrayList<>();
     Map<TopicPartition, Requested> now = new TreeMap<>();
+    if (feeds.stream().anyMatch(this::isRenamed)) {
+      // The request would both list and forget the id.
+      reset();
+    }
     for (PartitionFeed feed : feeds) {
       TopicPartition partition = feed.partition();
       Requested each = Requested.of(feed, cluster);
@@ -101,6 +111,13 @@ final class FetchSession {
         .sessionEpoch(epoch)
         .topics(topics(wanted))
         .forgottenTopicsData(forgotten(forgotten));
+  }
+
+  /// Whether the session has the feed's topic under another name, as after an undelete.
+  private boolean isRenamed(PartitionFeed feed) {
+    Uuid topic = feed.topic();
+    String name = feed.partition().topic();
+    return !topic.isZero() && !names.getOrDefault(topic, name).equals(name);
   }
 
   private static FetchPartition partition(Requested asked) {

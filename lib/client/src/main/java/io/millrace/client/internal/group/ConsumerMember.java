@@ -63,6 +63,10 @@ public final class ConsumerMember implements Membership {
   @GuardedBy("lock")
   private @Nullable List<Part> target;
 
+  /// The coordinator's last assignment; null while there is none.
+  @GuardedBy("lock")
+  private @Nullable List<Part> lastAssignment;
+
   /// Whether the next heartbeat must report the owned partitions.
   @GuardedBy("lock")
   private boolean mustReport = true;
@@ -155,6 +159,8 @@ public final class ConsumerMember implements Membership {
     try {
       topics = others;
       mustSubscribe = true;
+      // An assigned id may have a new name after an undelete. The assignment stays the same then.
+      target = lastAssignment;
       refresh();
     } finally {
       lock.unlock();
@@ -292,6 +298,7 @@ public final class ConsumerMember implements Membership {
             response.assignment().topicPartitions().stream()
                 .map(topic -> new Part(topic.topicId(), topic.partitions()))
                 .toList();
+        lastAssignment = target;
         changed.signalAll();
       }
     } finally {
@@ -319,6 +326,7 @@ public final class ConsumerMember implements Membership {
         isLost = true;
         isReleasing = true;
         target = null;
+        lastAssignment = null;
         changed.signalAll();
         return true;
       } finally {
