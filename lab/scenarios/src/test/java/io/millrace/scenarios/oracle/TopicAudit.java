@@ -158,10 +158,15 @@ public final class TopicAudit {
                         topic.entries.stream()
                             .filter(each -> slot(each).equals(slot(entry)))
                             .toList()));
+    boolean isBeforeFirst =
+        entry.offset < firstOffsets.getOrDefault(entry.partition, Long.MAX_VALUE);
+    // Compaction removes expired records without moving the start offset. A replica that was behind
+    // keeps its older ones, and copies the gap.
+    if (isBeforeFirst && topic.mayHaveCompacted()) {
+      entry.wasGoneFromCompactedStart = true;
+    }
     Checks.require(
-        loss.isPresent()
-            || entry.offset < firstOffsets.getOrDefault(entry.partition, Long.MAX_VALUE)
-            || mayLeaveHole(entry),
+        loss.isPresent() || isBeforeFirst || entry.wasGoneFromCompactedStart || mayLeaveHole(entry),
         () ->
             "%s is missing behind records that are there, and its excuse removes only the first ones"
                 .formatted(entry));
