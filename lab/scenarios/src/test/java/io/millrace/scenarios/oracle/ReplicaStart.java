@@ -2,10 +2,13 @@ package io.millrace.scenarios.oracle;
 
 import io.millrace.broker.fixture.ReplicaBatches;
 import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
+import io.millrace.metadata.archive.PartitionArchive;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.HostedPartition;
+import io.millrace.storage.log.PartitionLog;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,11 +30,28 @@ public record ReplicaStart(String node, Uuid topicId, int partition, long offset
                       .map(
                           log ->
                               new ReplicaStart(
-                                  node.name(), log.topicId(), index, log.firstOffset()))
+                                  node.name(),
+                                  log.topicId(),
+                                  index,
+                                  firstOffset(cluster, node, log)))
                       .ifPresent(starts::add);
                 }
               });
     }
     return starts;
+  }
+
+  /// A node that has not learnt yet that the partition is tiered will have before it leads.
+  private static long firstOffset(
+      SimulatedCluster cluster, SimulatedCluster.Node node, PartitionLog log) {
+    PartitionArchive committed = archiveOf(log, cluster.image());
+    ClusterImage known = node.server().orElseThrow().services().metadata().committed();
+    return committed.isTiered() && !archiveOf(log, known).isTiered()
+        ? committed.start()
+        : log.firstOffset();
+  }
+
+  private static PartitionArchive archiveOf(PartitionLog log, ClusterImage image) {
+    return image.archive().of(log.topicId(), log.partition().partition());
   }
 }
