@@ -67,7 +67,7 @@ public final class Entry {
   /// Whether it may be gone while earlier records are there, as after compaction.
   boolean mayLeaveHole;
 
-  /// Whether an audit has excused it before the first record of a log that may be compacted.
+  /// Whether an audit has found it expired, and gone from the start of a log that may be compacted.
   boolean wasGoneFromCompactedStart;
 
   /// Whether its topic had it at the last audit.

@@ -615,6 +615,25 @@ final class ExcusesTest {
   }
 
   @Test
+  void aReplicaThatWasBehindMayCopyOnlyTheGapThatCompactionHasLeft() {
+    SmallHistory history = expiredBefore2("compact,delete");
+    history.without(1).settle();
+    history.write("d");
+    assertThatThrownBy(history.without(1, 2)::settle).hasMessageContaining("behind records");
+
+    assertThatThrownBy(expiredBefore2("delete").without(1)::settle)
+        .hasMessageContaining("behind records");
+  }
+
+  private static SmallHistory expiredBefore2(String policy) {
+    SmallHistory history = newHistory();
+    history.set("cleanup.policy", policy);
+    history.set("retention.ms", "500");
+    history.without(0, 1).settle();
+    return history;
+  }
+
+  @Test
   void retentionExcusesNoBackdatedRecordBehindAYoungOne() {
     SmallHistory history = newHistory();
     history.set("retention.ms", "2500");

@@ -162,7 +162,9 @@ public final class TopicAudit {
         entry.offset < firstOffsets.getOrDefault(entry.partition, Long.MAX_VALUE);
     // Compaction removes expired records without moving the start offset. A replica that was behind
     // keeps its older ones, and copies the gap.
-    if (isBeforeFirst && topic.mayHaveCompacted()) {
+    if (isBeforeFirst
+        && topic.mayHaveCompacted()
+        && removal(entry).equals(Optional.of(Excuse.RETENTION_TIME))) {
       entry.wasGoneFromCompactedStart = true;
     }
     Checks.require(
