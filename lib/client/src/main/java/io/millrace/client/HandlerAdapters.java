@@ -1,6 +1,5 @@
 package io.millrace.client;
 
-import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.internal.produce.TransactionalProducer;
@@ -17,7 +16,7 @@ import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Checkpoint;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes records for the application's handlers, and dead-letters or skips records that have
@@ -63,18 +62,17 @@ record HandlerAdapters<K, V>(
   TransactionHandler transactional(Consumption.TransactionalHandler<K, V> handler) {
     return new TransactionHandler() {
       @Override
-      public void handle(
-          StoredRecord<byte[], byte[]> record,
-          TransactionalProducer producer,
-          Supplier<Member> member)
-          throws Exception {
+      public Optional<FurtherOffsets> handle(
+          StoredRecord<byte[], byte[]> record, TransactionalProducer producer) throws Exception {
         Transaction transaction = new Transaction(producer);
         try {
           handler.handle(sources.decode(record), transaction);
         } finally {
           transaction.end();
         }
-        transaction.commitOffsets(groupId, member.get(), record);
+        return transaction.hasOffsets()
+            ? Optional.of(member -> transaction.commitOffsets(groupId, member, record))
+            : Optional.empty();
       }
 
       @Override

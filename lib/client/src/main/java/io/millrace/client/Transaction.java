@@ -74,6 +74,10 @@ public final class Transaction {
     hasEnded = true;
   }
 
+  boolean hasOffsets() {
+    return !offsets.isEmpty();
+  }
+
   /// Commits the offsets for a member of `ownGroup`, which commits that of `handled` itself.
   void commitOffsets(String ownGroup, Member member, StoredRecord<?, ?> handled) {
     boolean isOwn = ownGroup.equals(groupId);

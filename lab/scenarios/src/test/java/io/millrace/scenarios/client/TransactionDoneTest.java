@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.client.Client;
 import io.millrace.client.Records;
@@ -16,11 +17,14 @@ import io.millrace.client.internal.record.FetchedHeaders;
 import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
+import io.millrace.client.work.Retry;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.TxnOffsetCommitRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class TransactionDoneTest {
@@ -147,5 +151,62 @@ class TransactionDoneTest {
           assertThat(offsets(client, "other")).containsExactly(1L);
           assertThatIllegalStateException().isThrownBy(() -> ended.getFirst().done("other", first));
         });
+  }
+
+  @Test
+  void aRebalanceAtFurtherOffsetsIsNoFailureOfTheHandler() {
+    AtomicInteger commits = new AtomicInteger();
+    Tap staleGeneration =
+        exchange -> {
+          if (exchange.request() instanceof TxnOffsetCommitRequest commit
+              && commits.incrementAndGet() <= 3) {
+            exchange.changeRequest(commit.toBuilder().memberId("gone").build());
+          }
+        };
+    run(
+        (scenario, admin, _) -> {
+          var side = create(admin, "side").getFirst();
+          try (Client client = scenario.connect(staleGeneration)) {
+            assertThat(deadLettersWhenMarking(side, scenario, client)).isEmpty();
+          }
+          assertThat(commits).hasValueGreaterThan(3);
+          assertThat(offsets(admin, "own")).containsExactlyInAnyOrder(2L, 1L);
+        });
+  }
+
+  @Test
+  void aRefusedFurtherOffsetFailsOnlyItsRecord() {
+    run(
+        (scenario, client, _) -> {
+          var side = create(client, "side").getFirst();
+          client.admin().topics().purge("side");
+          assertThat(deadLettersWhenMarking(side, scenario, client))
+              .extracting(StoredRecord::value)
+              .containsExactly("plain");
+          assertThat(offsets(client, "own")).containsExactly(2L);
+        });
+  }
+
+  /// Handles two records with one attempt each, and marks `side` as done with the first.
+  private static List<StoredRecord<String, String>> deadLettersWhenMarking(
+      StoredRecord<String, String> side, ClusterFixture scenario, Client client)
+      throws InterruptedException {
+    var _ = create(client, "news");
+    client.admin().topics().create(NewTopic.of("dead").withPartitions(1));
+    try (Subscription _ =
+        client
+            .topic("news")
+            .consume("own")
+            .retry(new Retry(Duration.ofSeconds(1), Duration.ofSeconds(1), 1))
+            .deadLetters("dead")
+            .startExactlyOnce(
+                (record, transaction) -> {
+                  if (record.offset() == 0) {
+                    transaction.done("own", side);
+                  }
+                })) {
+      scenario.sleep(Duration.ofSeconds(30));
+    }
+    return read(client, "dead");
   }
 }

@@ -10,6 +10,7 @@ import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.client.internal.produce.ProduceSettings;
 import io.millrace.client.internal.produce.TransactionalProducer;
+import io.millrace.client.internal.work.TransactionHandler.FurtherOffsets;
 import io.millrace.client.observe.Metric;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Retry;
@@ -247,7 +248,7 @@ final class TransactionWork implements PartitionTask {
     boolean isDue = (mustRenew && next >= committed) || (followsGap && next > committed);
     if (isDue && done == records.size() && !isStopping()) {
       producer.begin();
-      mustRenew = !commit(producer, done) && mustRenew;
+      mustRenew = !commit(producer, done, List.of()) && mustRenew;
     }
   }
 
@@ -299,20 +300,21 @@ final class TransactionWork implements PartitionTask {
       }
       producer.begin();
       int[] handled = {done};
-      Throwable failure = handle(producer, handled, most);
+      List<FurtherOffsets> further = new ArrayList<>();
+      Throwable failure = handle(producer, handled, most, further);
       boolean isOfHandler = failure != null;
       int count = handled[0] - done;
       if (failure != null) {
         producer.abort();
       } else {
         try {
-          if (commit(producer, handled[0])) {
+          if (commit(producer, handled[0], further)) {
             done = handled[0];
             most = records.size();
           }
           continue;
         } catch (ClientException.Aborted e) {
-          // A sent record could not be stored. Bisect to find the input record that caused it.
+          // A sent record or an offset was refused. Bisect to find the input record that caused it.
           failure = e;
           count /= 2;
         }
@@ -369,7 +371,7 @@ final class TransactionWork implements PartitionTask {
     }
     blamed = new Failure(failure.offset, failure.attempts, failure.reason, failure.verdict, true);
     producer.begin();
-    if (!commit(producer, done + 1)) {
+    if (!commit(producer, done + 1, List.of())) {
       return false;
     }
     done++;
@@ -379,7 +381,9 @@ final class TransactionWork implements PartitionTask {
   /// Handles the records below index `most`. Returns a handler's exception, or null on success.
   ///
   /// @param handled incremented for every handled record
-  private @Nullable Throwable handle(TransactionalProducer producer, int[] handled, int most) {
+  /// @param further collects the offsets that the handler marks as done
+  private @Nullable Throwable handle(
+      TransactionalProducer producer, int[] handled, int most, List<FurtherOffsets> further) {
     Deadline enough = cluster.host().clock().deadlineIn(LONGEST);
     limit.begin();
     try {
@@ -391,7 +395,7 @@ final class TransactionWork implements PartitionTask {
                 .call(
                     List.of(record),
                     attempt(record),
-                    () -> handler.handle(record, producer, group::member));
+                    () -> handler.handle(record, producer).ifPresent(further::add));
         if (failure != null) {
           return failure;
         }
@@ -417,14 +421,18 @@ final class TransactionWork implements PartitionTask {
 
   /// Commits the transaction with the offset after the first `count` records. Returns false if the
   /// group currently rejects it.
-  private boolean commit(TransactionalProducer producer, int count) {
+  private boolean commit(TransactionalProducer producer, int count, List<FurtherOffsets> further) {
     if (isAbandoned()) {
       producer.abort();
       return false;
     }
     long offset = count == records.size() ? next : records.get(count).offset();
+    ClientException.Refused refusal;
     try {
-      group.commit(producer, offset);
+      refusal = commitFurther(further);
+      if (refusal == null) {
+        group.commit(producer, offset);
+      }
       refusals = 0;
     } catch (ClientException.Aborted e) {
       // The group has rebalanced, possibly without this member.
@@ -433,11 +441,26 @@ final class TransactionWork implements PartitionTask {
       pause(cluster.pause(refusals++));
       return false;
     }
+    if (refusal != null) {
+      producer.abort();
+      throw new ClientException.Aborted(
+          "the transaction was aborted: " + refusal.getMessage(), refusal);
+    }
     producer.commit();
     position = offset;
     trouble.end();
     cluster.observation().metrics().add(Metric.COMMITS, 1);
     return true;
+  }
+
+  /// Returns the refusal of an offset, which is a failure of the record that it was marked for.
+  private ClientException.@Nullable Refused commitFurther(List<FurtherOffsets> further) {
+    try {
+      further.forEach(offsets -> offsets.commit(group.member()));
+      return null;
+    } catch (ClientException.Refused e) {
+      return e;
+    }
   }
 
   private boolean isAbandoned() {
