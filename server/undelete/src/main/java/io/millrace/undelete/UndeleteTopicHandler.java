@@ -39,8 +39,6 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
   /// A return epoch that no deletion has.
   private static final int NO_DELETION = -1;
 
-  private static final int MAX_ATTEMPTS = 5;
-
   @Override
   public ApiKey api() {
     return ApiKey.UNDELETE_TOPIC;
@@ -152,7 +150,7 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
     return Optional.empty();
   }
 
-  /// Asks again after a failure, because idle connections may predate the broker's last start.
+  /// Asks again after a failure, because an idle connection may predate the broker's last start.
   private DescribeDeletedLogsResponse describe(int broker, DeletedTopic topic)
       throws IOException, InterruptedException {
     var request =
@@ -161,21 +159,26 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
             .returnEpoch(topic.returnEpoch())
             .build();
     Deadline deadline = link.clock().deadlineIn(REPORT_LIMIT);
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return (DescribeDeletedLogsResponse)
-            brokers.send(broker, ApiKey.DESCRIBE_DELETED_LOGS, (short) 0, request, deadline);
-      } catch (IOException e) {
-        if (attempt == MAX_ATTEMPTS || link.clock().isPast(deadline)) {
-          throw e;
-        }
-        LOG.info(
-            "Asking broker {} again for its copies of '{}': {}",
-            broker,
-            topic.name(),
-            e.getMessage());
+    try {
+      return send(broker, request, deadline);
+    } catch (IOException e) {
+      if (link.clock().isPast(deadline)) {
+        throw e;
       }
+      LOG.info(
+          "Asking broker {} again for its copies of '{}': {}",
+          broker,
+          topic.name(),
+          e.getMessage());
+      return send(broker, request, deadline);
     }
+  }
+
+  private DescribeDeletedLogsResponse send(
+      int broker, DescribeDeletedLogsRequest request, Deadline deadline)
+      throws IOException, InterruptedException {
+    return (DescribeDeletedLogsResponse)
+        brokers.send(broker, ApiKey.DESCRIBE_DELETED_LOGS, (short) 0, request, deadline);
   }
 
   private static AlterTrashRequest.ReportedLog reported(

@@ -82,6 +82,9 @@ public final class PeerCalls {
         // another timeout.
         pools.forEach(each -> each.closeIdle(to, beganNanos));
         openForNextAttempt(new Opening(pool, to));
+      } else {
+        // If the node has restarted, each idle connection would fail another call.
+        pool.closeIdle(to, beganNanos);
       }
       throw e;
     } finally {

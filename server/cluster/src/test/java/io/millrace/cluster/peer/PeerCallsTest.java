@@ -39,6 +39,7 @@ final class PeerCallsTest {
           Set.of(ApiKey.API_VERSIONS));
   private int connections;
   private int silentConnections;
+  private int resetConnections;
   private int maxConnections = Integer.MAX_VALUE;
 
   @AfterEach
@@ -71,7 +72,9 @@ final class PeerCallsTest {
     try (socket) {
       while (number <= maxConnections) {
         ByteBuffer request = read(socket, read(socket, Integer.BYTES).getInt(0));
-        if (number <= silentConnections) {
+        if (number <= resetConnections) {
+          return;
+        } else if (number <= silentConnections) {
           continue;
         }
         boolean isSlow = request.getShort(0) == ApiKey.LIST_GROUPS.id();
@@ -133,6 +136,22 @@ final class PeerCallsTest {
 
     assertThat(outcomes).hasSize(100).containsOnly(true);
     assertThat(connections).isEqualTo(PeerCalls.MAX_IN_FLIGHT + 1);
+  }
+
+  @Test
+  void aRestartOfThePeerFailsOneCallHoweverManyConnectionsWereIdle() {
+    startPeer(Duration.ZERO);
+    var _ = startCrowd(10, Duration.ofMinutes(1));
+    simulation.runFor(Duration.ofSeconds(5));
+    resetConnections = connections;
+
+    simulation.run(
+        host,
+        "caller",
+        () -> {
+          assertThat(tryCall(ApiKey.LIST_GROUPS, Duration.ofSeconds(5))).isFalse();
+          assertThat(tryCall(ApiKey.LIST_GROUPS, Duration.ofSeconds(5))).isTrue();
+        });
   }
 
   private void requireHeartbeat() {
