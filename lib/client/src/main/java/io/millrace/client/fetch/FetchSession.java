@@ -86,13 +86,13 @@ final class FetchSession {
       FetchRequest.Builder request, List<PartitionFeed> feeds, ClusterView cluster) {
     List<Requested> wanted = new ArrayList<>();
     Map<TopicPartition, Requested> now = new TreeMap<>();
-    if (feeds.stream().anyMatch(this::isRenamed)) {
+    List<Requested> all = feeds.stream().map(feed -> Requested.of(feed, cluster)).toList();
+    if (all.stream().anyMatch(this::isRenamed)) {
       // The request would both list and forget the id.
       reset();
     }
-    for (PartitionFeed feed : feeds) {
-      TopicPartition partition = feed.partition();
-      Requested each = Requested.of(feed, cluster);
+    for (Requested each : all) {
+      TopicPartition partition = each.feed.partition();
       now.put(partition, each);
       if (epoch == FIRST_EPOCH || !each.isKnownBy(asked.get(partition))) {
         wanted.add(each);
@@ -114,9 +114,9 @@ final class FetchSession {
   }
 
   /// Whether the session has the feed's topic under another name, as after an undelete.
-  private boolean isRenamed(PartitionFeed feed) {
-    Uuid topic = feed.topic();
-    String name = feed.partition().topic();
+  private boolean isRenamed(Requested requested) {
+    Uuid topic = requested.fetchPosition.topic();
+    String name = requested.feed.partition().topic();
     return !topic.isZero() && !names.getOrDefault(topic, name).equals(name);
   }
 
