@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterFixture;
+import io.millrace.broker.fixture.ProductClients;
 import io.millrace.client.Client;
 import io.millrace.client.Records;
 import io.millrace.client.Subscription;
@@ -11,7 +12,6 @@ import io.millrace.client.admin.NewTopic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
-import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
@@ -399,12 +399,7 @@ class RecreatedTopicTest {
   @ParameterizedTest
   @CsvSource({"5, 0", "6, 3"})
   void anOffsetOfTheSuccessorIsTrustedIfCommitsHaveTopicIds(short version, long expected) {
-    Tap limit =
-        exchange -> {
-          if (exchange.api() == ApiKey.API_VERSIONS) {
-            exchange.changeAnswer(ApiVersionsResponse.class, all -> withCommitsUpTo(version, all));
-          }
-        };
+    Tap limit = ProductClients.upTo(ApiKey.TXN_OFFSET_COMMIT, version);
     try (ClusterFixture scenario = new ClusterFixture(1)) {
       scenario.run(
           () -> {
@@ -428,19 +423,6 @@ class RecreatedTopicTest {
             }
           });
     }
-  }
-
-  private static ApiVersionsResponse withCommitsUpTo(short version, ApiVersionsResponse all) {
-    return all.toBuilder()
-        .apiKeys(
-            all.apiKeys().stream()
-                .map(
-                    api ->
-                        api.apiKey() == ApiKey.TXN_OFFSET_COMMIT.id()
-                            ? api.toBuilder().maxVersion(version).build()
-                            : api)
-                .toList())
-        .build();
   }
 
   private static void copy(Client client, String group, ClusterFixture scenario) {

@@ -2,8 +2,8 @@ package io.millrace.scenarios.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterFixture;
+import io.millrace.broker.fixture.ProductClients;
 import io.millrace.client.Client;
 import io.millrace.client.Consumption;
 import io.millrace.client.Records;
@@ -12,8 +12,6 @@ import io.millrace.client.admin.NewTopic;
 import io.millrace.client.admin.Topics;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
-import io.millrace.protocol.message.ApiKey;
-import io.millrace.protocol.message.ApiVersionsResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,22 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TopicChurnTest {
   private static final String TOPIC = "news";
   private static final List<Integer> PAUSES_MS = List.of(0, 0, 5, 30, 200, 1_000, 3_000, 8_000);
-
-  /// Makes a client use the classic group protocol.
-  private static final Tap CLASSIC =
-      exchange -> {
-        if (exchange.api() == ApiKey.API_VERSIONS) {
-          exchange.changeAnswer(
-              ApiVersionsResponse.class,
-              all ->
-                  all.toBuilder()
-                      .apiKeys(
-                          all.apiKeys().stream()
-                              .filter(api -> api.apiKey() != ApiKey.CONSUMER_GROUP_HEARTBEAT.id())
-                              .toList())
-                      .build());
-        }
-      };
 
   private enum Assignment {
     CONSUMER_PROTOCOL,
@@ -194,7 +176,7 @@ class TopicChurnTest {
       var settings = scenario.settings().createTopics(false);
       Client client =
           assignment == Assignment.CLASSIC_PROTOCOL
-              ? scenario.connect(settings, CLASSIC)
+              ? scenario.connect(settings, ProductClients.CLASSIC_GROUPS)
               : scenario.connect(settings);
       Consumption<String, String> consumption = client.topic(TOPIC).consume(id);
       if (assignment == Assignment.FIXED) {

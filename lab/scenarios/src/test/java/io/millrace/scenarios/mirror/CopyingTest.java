@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.fixture.ClientWire;
+import io.millrace.broker.fixture.ProductClients;
 import io.millrace.broker.fixture.ReplicaBatches;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.client.error.ClientException;
@@ -25,7 +26,6 @@ import io.millrace.protocol.message.AlterClientQuotasRequest;
 import io.millrace.protocol.message.AlterClientQuotasResponse;
 import io.millrace.protocol.message.AlterMirrorRequest;
 import io.millrace.protocol.message.ApiKey;
-import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.CreateAclsRequest;
 import io.millrace.protocol.message.CreateAclsResponse;
 import io.millrace.protocol.message.DeleteAclsRequest;
@@ -36,6 +36,7 @@ import io.millrace.protocol.message.RestoreClusterRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -307,39 +308,15 @@ final class CopyingTest extends TwoSites {
 
   /// Makes the source look like Kafka 2.3: no topic ids, and no divergence in fetches.
   private static void hideNewVersions(ClientWire.Exchange exchange) {
-    Map<Short, Integer> newest =
-        Map.of(
-            ApiKey.FETCH.id(),
-            11,
-            ApiKey.METADATA.id(),
-            8,
-            ApiKey.PRODUCE.id(),
-            7,
-            ApiKey.OFFSET_FETCH.id(),
-            5,
-            ApiKey.LIST_GROUPS.id(),
-            2,
-            ApiKey.LIST_OFFSETS.id(),
-            5);
-    if (exchange.api() == ApiKey.API_VERSIONS) {
-      exchange.changeAnswer(
-          ApiVersionsResponse.class,
-          all ->
-              all.toBuilder()
-                  .apiKeys(
-                      all.apiKeys().stream()
-                          .filter(each -> each.apiKey() < 45)
-                          .map(
-                              each ->
-                                  each.toBuilder()
-                                      .maxVersion(
-                                          newest
-                                              .getOrDefault(each.apiKey(), (int) each.maxVersion())
-                                              .shortValue())
-                                      .build())
-                          .toList())
-                  .build());
-    }
+    Stream.of(
+            ProductClients.hiding(id -> id >= 45),
+            ProductClients.upTo(ApiKey.FETCH, 11),
+            ProductClients.upTo(ApiKey.METADATA, 8),
+            ProductClients.upTo(ApiKey.PRODUCE, 7),
+            ProductClients.upTo(ApiKey.OFFSET_FETCH, 5),
+            ProductClients.upTo(ApiKey.LIST_GROUPS, 2),
+            ProductClients.upTo(ApiKey.LIST_OFFSETS, 5))
+        .forEach(tap -> tap.sending(exchange));
   }
 
   @ParameterizedTest
