@@ -265,10 +265,15 @@ public final class Consumption<K, V> {
         concurrency != null, "concurrency", "startExactlyOnce runs one handler for each partition");
     reportIf(isAtMostOnce, "atMostOnce", "startExactlyOnce commits with the transaction");
     WorkSettings settings = settings(inOrder("startExactlyOnce"));
+    Predicate<String> topics = topicFilter();
+    Set<Integer> chosen = Set.copyOf(partitions);
+    Predicate<TopicPartition> isRead =
+        each ->
+            topics.test(each.topic()) && (chosen.isEmpty() || chosen.contains(each.partition()));
     return begin(
         parts ->
             GroupWork.inTransactions(
-                parts, settings, client.produce(), bridges().transactional(handler)));
+                parts, settings, client.produce(), bridges().transactional(handler, isRead)));
   }
 
   /// Joins the group and commits offsets only when the application calls [Checkpoint#commit]. A
@@ -383,24 +388,28 @@ public final class Consumption<K, V> {
     }
   }
 
+  /// Returns whether the subscription reads a topic.
+  private Predicate<String> topicFilter() {
+    Pattern pattern = sources.pattern();
+    // A group that consumed its own dead letters would loop forever.
+    String excluded = deadLetters;
+    return pattern == null
+        ? Set.copyOf(sources.names())::contains
+        : name -> pattern.matcher(name).matches() && !name.equals(excluded);
+  }
+
   private void join(GroupWork work) {
     Cluster cluster = client.cluster();
     if (partitions.isEmpty()) {
       GroupSettings group =
           new GroupSettings(groupId, sources.names(), instanceId, sessionTimeout, handOver);
       Pattern pattern = sources.pattern();
-      // A group that consumed its own dead letters would loop forever.
-      String excluded = deadLetters;
+      Predicate<String> topics = topicFilter();
       work.join(
           owner ->
               pattern == null
                   ? Subscriber.named(cluster, group, owner)
-                  : Subscriber.matching(
-                      cluster,
-                      group,
-                      owner,
-                      pattern.pattern(),
-                      name -> pattern.matcher(name).matches() && !name.equals(excluded)));
+                  : Subscriber.matching(cluster, group, owner, pattern.pattern(), topics));
     } else {
       Set<TopicPartition> chosen = new TreeSet<>();
       for (String name : sources.names()) {

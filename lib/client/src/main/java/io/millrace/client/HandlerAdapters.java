@@ -5,6 +5,7 @@ import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.internal.produce.TransactionalProducer;
 import io.millrace.client.internal.work.CallMonitor;
 import io.millrace.client.internal.work.CheckpointHandler;
+import io.millrace.client.internal.work.DoneOffsets;
 import io.millrace.client.internal.work.Handler;
 import io.millrace.client.internal.work.RecordsHandler;
 import io.millrace.client.internal.work.TransactionHandler;
@@ -14,9 +15,10 @@ import io.millrace.client.record.Header;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Checkpoint;
+import io.millrace.protocol.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes records for the application's handlers, and dead-letters or skips records that have
@@ -59,20 +61,29 @@ record HandlerAdapters<K, V>(
     };
   }
 
-  TransactionHandler transactional(Consumption.TransactionalHandler<K, V> handler) {
+  /// @param isRead whether the subscription reads a partition
+  TransactionHandler transactional(
+      Consumption.TransactionalHandler<K, V> handler, Predicate<TopicPartition> isRead) {
     return new TransactionHandler() {
       @Override
-      public Optional<FurtherOffsets> handle(
-          StoredRecord<byte[], byte[]> record, TransactionalProducer producer) throws Exception {
-        Transaction transaction = new Transaction(producer);
+      public void handle(
+          StoredRecord<byte[], byte[]> record, TransactionalProducer producer, DoneOffsets done)
+          throws Exception {
+        Transaction transaction =
+            new Transaction(
+                producer,
+                (group, marked) -> {
+                  // An older record would set the task of its partition back.
+                  if (!group.equals(groupId)
+                      || !isRead.test(new TopicPartition(marked.topic(), marked.partition()))) {
+                    done.add(group, marked);
+                  }
+                });
         try {
           handler.handle(sources.decode(record), transaction);
         } finally {
           transaction.end();
         }
-        return transaction.hasOffsets()
-            ? Optional.of(member -> transaction.commitOffsets(groupId, member, record))
-            : Optional.empty();
       }
 
       @Override

@@ -4,6 +4,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.observe.CallbackScope;
 import io.millrace.client.internal.produce.TransactionalProducer;
+import io.millrace.client.internal.work.DoneOffsets;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -49,11 +50,12 @@ public final class Transactions implements AutoCloseable {
     lock.lock();
     try {
       producer.begin();
-      Transaction transaction = new Transaction(producer);
+      DoneOffsets done = new DoneOffsets(producer);
+      Transaction transaction = new Transaction(producer, done::add);
       try {
         work.run(transaction);
         transaction.end();
-        transaction.commitOffsets(Member.NONE);
+        done.commit(group -> Member.NONE);
       } catch (Throwable e) {
         transaction.end();
         abort(e);

@@ -187,6 +187,51 @@ class TransactionDoneTest {
         });
   }
 
+  @Test
+  void anOlderRecordOfTheSubscriptionDoesNotSetItsGroupBack() {
+    run(
+        (scenario, client, _) -> {
+          var order = create(client, "orders").getFirst();
+          client.admin().topics().create(NewTopic.of("payments").withPartitions(1));
+          try (Subscription _ =
+              client
+                  .consume("own", List.of(client.topic("orders"), client.topic("payments")))
+                  .startExactlyOnce((_, transaction) -> transaction.done("own", order))) {
+            scenario.sleep(Duration.ofSeconds(20));
+            client.topic("payments").send("key", "paid");
+            scenario.sleep(Duration.ofSeconds(5));
+          }
+          assertThat(offsets(client, "own")).containsExactlyInAnyOrder(2L, 1L);
+        });
+  }
+
+  @Test
+  void theMarksOfOneTransactionShareARequest() {
+    AtomicInteger commits = new AtomicInteger();
+    Tap counter =
+        exchange -> {
+          if (exchange.request() instanceof TxnOffsetCommitRequest commit
+              && commit.groupId().equals("other")) {
+            commits.incrementAndGet();
+          }
+        };
+    run(
+        (scenario, admin, _) -> {
+          var _ = create(admin, "news");
+          try (Client client = scenario.connect(counter);
+              Subscription _ =
+                  client
+                      .topic("news")
+                      .consume("own")
+                      .startExactlyOnce(
+                          (record, transaction) -> transaction.done("other", record))) {
+            scenario.sleep(Duration.ofSeconds(20));
+          }
+          assertThat(offsets(admin, "other")).containsExactly(2L);
+          assertThat(commits).hasValue(1);
+        });
+  }
+
   /// Handles two records with one attempt each, and marks `side` as done with the first.
   private static List<StoredRecord<String, String>> deadLettersWhenMarking(
       StoredRecord<String, String> side, ClusterFixture scenario, Client client)

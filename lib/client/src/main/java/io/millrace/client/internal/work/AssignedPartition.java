@@ -169,8 +169,8 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
   }
 
   @Override
-  public Member member() {
-    return commits.member();
+  public Member memberOf(String groupId) {
+    return groupId.equals(offsets.groupId()) ? commits.member() : Member.NONE;
   }
 
   private Origin origin() {

@@ -10,7 +10,6 @@ import io.millrace.client.internal.group.Membership.Member;
 import io.millrace.client.internal.observe.RetryTracker;
 import io.millrace.client.internal.produce.ProduceSettings;
 import io.millrace.client.internal.produce.TransactionalProducer;
-import io.millrace.client.internal.work.TransactionHandler.FurtherOffsets;
 import io.millrace.client.observe.Metric;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.client.work.Retry;
@@ -36,7 +35,8 @@ final class TransactionWork implements PartitionTask {
   interface Group {
     TopicPartition partition();
 
-    Member member();
+    /// Returns the identity with which to commit offsets of a group, this one or another.
+    Member memberOf(String groupId);
 
     /// Returns the group's committed offset, or -1 if there is none.
     long committed();
@@ -248,7 +248,7 @@ final class TransactionWork implements PartitionTask {
     boolean isDue = (mustRenew && next >= committed) || (followsGap && next > committed);
     if (isDue && done == records.size() && !isStopping()) {
       producer.begin();
-      mustRenew = !commit(producer, done, List.of()) && mustRenew;
+      mustRenew = !commit(producer, done, new DoneOffsets(producer)) && mustRenew;
     }
   }
 
@@ -300,7 +300,7 @@ final class TransactionWork implements PartitionTask {
       }
       producer.begin();
       int[] handled = {done};
-      List<FurtherOffsets> further = new ArrayList<>();
+      DoneOffsets further = new DoneOffsets(producer);
       Throwable failure = handle(producer, handled, most, further);
       boolean isOfHandler = failure != null;
       int count = handled[0] - done;
@@ -371,7 +371,7 @@ final class TransactionWork implements PartitionTask {
     }
     blamed = new Failure(failure.offset, failure.attempts, failure.reason, failure.verdict, true);
     producer.begin();
-    if (!commit(producer, done + 1, List.of())) {
+    if (!commit(producer, done + 1, new DoneOffsets(producer))) {
       return false;
     }
     done++;
@@ -383,7 +383,7 @@ final class TransactionWork implements PartitionTask {
   /// @param handled incremented for every handled record
   /// @param further collects the offsets that the handler marks as done
   private @Nullable Throwable handle(
-      TransactionalProducer producer, int[] handled, int most, List<FurtherOffsets> further) {
+      TransactionalProducer producer, int[] handled, int most, DoneOffsets further) {
     Deadline enough = cluster.host().clock().deadlineIn(LONGEST);
     limit.begin();
     try {
@@ -395,7 +395,7 @@ final class TransactionWork implements PartitionTask {
                 .call(
                     List.of(record),
                     attempt(record),
-                    () -> handler.handle(record, producer).ifPresent(further::add));
+                    () -> handler.handle(record, producer, further));
         if (failure != null) {
           return failure;
         }
@@ -421,7 +421,7 @@ final class TransactionWork implements PartitionTask {
 
   /// Commits the transaction with the offset after the first `count` records. Returns false if the
   /// group currently rejects it.
-  private boolean commit(TransactionalProducer producer, int count, List<FurtherOffsets> further) {
+  private boolean commit(TransactionalProducer producer, int count, DoneOffsets further) {
     if (isAbandoned()) {
       producer.abort();
       return false;
@@ -454,9 +454,9 @@ final class TransactionWork implements PartitionTask {
   }
 
   /// Returns the refusal of an offset, which is a failure of the record that it was marked for.
-  private ClientException.@Nullable Refused commitFurther(List<FurtherOffsets> further) {
+  private ClientException.@Nullable Refused commitFurther(DoneOffsets further) {
     try {
-      further.forEach(offsets -> offsets.commit(group.member()));
+      further.commit(group::memberOf);
       return null;
     } catch (ClientException.Refused e) {
       return e;
