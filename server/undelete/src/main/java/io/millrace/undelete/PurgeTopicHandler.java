@@ -28,7 +28,7 @@ record PurgeTopicHandler(ControllerReply replies) implements ApiHandler<PurgeTop
   @Override
   public Reply handle(PurgeTopicRequest request, RequestContext context) {
     return replies.propose(
-        new PurgeTopic(request.name(), request.topicId()),
+        new PurgeTopic(request.name(), request.topicId(), request.onlyIfDeleted()),
         ControllerReply.DEFAULT_TIMEOUT_MS,
         PurgeTopicHandler::response,
         PurgeTopicHandler::response);

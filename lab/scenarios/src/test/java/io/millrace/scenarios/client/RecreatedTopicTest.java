@@ -1,6 +1,7 @@
 package io.millrace.scenarios.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterFixture;
@@ -420,6 +421,26 @@ class RecreatedTopicTest {
               }
               assertThat(admin.admin().groups().offsets("fixed").values())
                   .containsExactly(expected);
+            }
+          });
+    }
+  }
+
+  @Test
+  void thePurgeOfADeletedTopicSparesItAfterAnUndelete() {
+    try (ClusterFixture scenario = new ClusterFixture(1)) {
+      scenario.run(
+          () -> {
+            try (Client client = scenario.connect()) {
+              var topics = client.admin().topics();
+              topics.create(NewTopic.of("news"));
+              topics.delete("news");
+              var listed = topics.listLatestDeleted().getFirst();
+              topics.undelete("news");
+
+              assertThatThrownBy(() -> topics.purge(listed))
+                  .hasMessageContaining("has been undeleted");
+              assertThat(client.describe("news").id()).isEqualTo(listed.id());
             }
           });
     }

@@ -203,7 +203,7 @@ public final class Topics {
     List<DeletedTopic> deleted = trash.list(topic);
     Optional<TopicView> live = trash.isSupported() ? findCurrent(topic) : Optional.empty();
     if (live.isPresent()) {
-      trash.purge(topic, live.get().id());
+      trash.purge(topic, live.get().id(), false);
       cluster.metadata().noteGone(live.get());
     } else {
       // The queried broker may not know the topic yet.
@@ -216,12 +216,12 @@ public final class Topics {
         }
       }
     }
-    deleted.forEach(this::purge);
+    deleted.forEach(each -> trash.purge(topic, each.id(), false));
   }
 
-  /// Deletes a topic from [#listDeleted] for good.
+  /// Deletes a topic from [#listDeleted] for good. Fails if it has been undeleted since.
   public void purge(DeletedTopic topic) {
-    trash.purge(topic.name(), topic.id());
+    trash.purge(topic.name(), topic.id(), true);
   }
 
   /// Increases a topic's partition count. Afterwards a key may map to a different partition.

@@ -115,13 +115,19 @@ record TrashRequests(Cluster cluster) {
   }
 
   /// Purges a topic that was seen. If it is gone by now, that is as good.
-  void purge(String name, Uuid id) {
+  void purge(String name, Uuid id, boolean onlyIfDeleted) {
     String what = "purging topic '" + name + "'";
     PurgeTopicResponse response =
         cluster.atAny(
             what,
             VersionedRequest.of(
-                ApiKey.PURGE_TOPIC, 0, PurgeTopicRequest.builder().name(name).topicId(id).build()),
+                ApiKey.PURGE_TOPIC,
+                0,
+                PurgeTopicRequest.builder()
+                    .name(name)
+                    .topicId(id)
+                    .onlyIfDeleted(onlyIfDeleted)
+                    .build()),
             PurgeTopicResponse.class,
             answer -> ErrorCode.forCode(answer.errorCode()));
     if (response.errorCode() != ErrorCode.UNKNOWN_TOPIC_ID.code()) {

@@ -23,11 +23,23 @@ import java.util.Optional;
 /// removed too, and so are its table and those of earlier topics with its name.
 ///
 /// @param name must be that of the topic, because ACLs were checked for it
-public record PurgeTopic(String name, Uuid id) implements Command<Outcome> {
+/// @param onlyIfDeleted spares a topic that has been undeleted
+public record PurgeTopic(String name, Uuid id, boolean onlyIfDeleted) implements Command<Outcome> {
+  public PurgeTopic(String name, Uuid id) {
+    this(name, id, false);
+  }
+
   @Override
   public Decision<Outcome> decide(Situation situation) {
     ClusterImage image = situation.image();
     Optional<Topic> live = image.topic(id);
+    if (onlyIfDeleted && live.isPresent()) {
+      return Decision.unchanged(
+          Outcome.failed(
+              ErrorCode.TOPIC_ALREADY_EXISTS,
+              "Topic '%s' with id %s has been undeleted. To purge it anyway, purge it by its name"
+                  .formatted(name, id)));
+    }
     Optional<Topic> found = image.topics().findKept(id);
     if (found.filter(topic -> topic.name().equals(name)).isEmpty()) {
       return Decision.unchanged(
