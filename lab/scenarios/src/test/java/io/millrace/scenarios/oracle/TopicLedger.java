@@ -1,5 +1,6 @@
 package io.millrace.scenarios.oracle;
 
+import io.millrace.client.record.StoredRecord;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.archive.PartitionArchive;
@@ -304,6 +305,17 @@ public final class TopicLedger {
     return later(entry)
         .filter(each -> !each.isUndone)
         .filter(each -> each.key.equals(entry.key) && (!each.isAborted || mayHaveLostMarker(each)));
+  }
+
+  /// Whether these records have a key, but not the last record that is due for it.
+  public boolean hasOutdatedKey(List<StoredRecord<String, String>> records) {
+    Map<String, Long> last = new HashMap<>();
+    records.forEach(each -> last.put(each.partition() + " " + each.key(), each.offset()));
+    return entries.stream()
+        .anyMatch(
+            each ->
+                each.dueNanos != Entry.NEVER
+                    && each.offset > last.getOrDefault(TopicAudit.slot(each), Long.MAX_VALUE));
   }
 
   /// The records in a range of offsets that the cluster has acknowledged or shown.

@@ -89,7 +89,7 @@ final class BackupFeature implements Feature {
     world.moveTo(fresh);
     fresh.keepClocksOf(old);
     world.start(fresh);
-    RestoreClusterResponse response = restore(fresh, state.id(), topics, untilMs);
+    RestoreClusterResponse response = restore(fresh, state.id(), promisedNanos, topics, untilMs);
     long wantedMs = untilMs < 0 ? state.savedMs() : Math.min(untilMs, state.savedMs());
     Checks.require(
         response.restoredMs() >= wantedMs - old.aheadMs() - old.behindMs()
@@ -127,12 +127,16 @@ final class BackupFeature implements Feature {
 
   /// Restores as `millrace restore` does. The operator names the archive only when asked.
   private RestoreClusterResponse restore(
-      Site into, Uuid archive, List<String> topics, long untilMs) {
+      Site into, Uuid archive, long promisedNanos, List<String> topics, long untilMs) {
     RestoreClusterRequest.Builder request =
         RestoreClusterRequest.builder()
             .url(StoreFeature.ADDRESS.toString())
             .topics(topics)
             .untilMs(untilMs);
+    // Unless it is named, an archive without topics is passed over for that of another cluster.
+    if (liveAt(promisedNanos).stream().allMatch(topic -> topic.mayBeDeleted)) {
+      request.archiveId(archive);
+    }
     RestoreClusterResponse response =
         world.ask(
             into,
@@ -224,8 +228,9 @@ final class BackupFeature implements Feature {
     Site second = world.build(new Site.Shape(1, false));
     world.note("restore " + name + " into a second cluster");
     world.start(second);
+    ArchiveRecord state = site.image().archive().state();
     RestoreClusterResponse response =
-        restore(second, site.image().archive().state().id(), List.of(name), -1);
+        restore(second, state.id(), nanosOf(state.savedMs(), site), List.of(name), -1);
     RestoreNotes notes = notesOf(response, second);
     List<Loss> losses = new ArrayList<>();
     response.notes().forEach(note -> losses.addAll(StoreFeature.lossesIn(world, note)));

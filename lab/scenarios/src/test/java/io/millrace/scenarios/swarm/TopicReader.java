@@ -23,6 +23,12 @@ final class TopicReader {
         world.ledger(), world.ask(site, "read " + name, client -> contents(world, client, name)));
   }
 
+  private static List<StoredRecord<String, String>> records(Client client, String name) {
+    List<StoredRecord<String, String>> records = new ArrayList<>();
+    client.topic(name).read().untilEnd().forEach(records::add);
+    return records;
+  }
+
   private static TopicAudit.Contents contents(World world, Client client, String name) {
     TopicView view = client.describe(name);
     List<TopicPartition> partitions =
@@ -32,8 +38,14 @@ final class TopicReader {
       throw new ClientException.TimedOut("a transaction is open in " + name, false, null);
     }
     Map<TopicPartition, Long> starts = client.offsets().start(partitions);
-    List<StoredRecord<String, String>> records = new ArrayList<>();
-    client.topic(name).read().untilEnd().forEach(records::add);
+    List<StoredRecord<String, String>> records = records(client, name);
+    // Between two fetches, compaction may remove a key that the first has returned. A key that has
+    // really come back is also there the second time.
+    if (world.ledger().topic(view.id()).hasOutdatedKey(records)
+        && records(client, name).size() != records.size()) {
+      throw new ClientException.TimedOut(
+          "compaction has overtaken the reader of " + name, false, null);
+    }
     if (!starts.equals(client.offsets().start(partitions))) {
       throw new ClientException.TimedOut(
           "retention has overtaken the reader of " + name, false, null);
