@@ -11,13 +11,18 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Enforces the [LogFileLimit] for every file in the directory of a log, so that no job has to ask.
 /// Beyond the limit, a write fails as it does on a full disk.
 ///
-/// Segments and the journal are exempt, because their records were admitted when they arrived.
+/// Segments and the journal are exempt, because their records were admitted when they arrived. So
+/// is the metadata log, for which the rest of the reserve is kept.
 final class LimitedDisk extends ForwardingDisk {
+  private static final Set<String> METADATA =
+      Set.of("__cluster_metadata-0", "__cluster_metadata-quorum");
+
   private final Path root;
 
   /// Null during the replay of the journal, without which the node could not start.
@@ -45,6 +50,7 @@ final class LimitedDisk extends ForwardingDisk {
     String name = String.valueOf(path.getFileName());
     return path.startsWith(root)
         && path.getNameCount() > root.getNameCount() + 1
+        && !METADATA.contains(path.getName(root.getNameCount()).toString())
         && !name.endsWith(LogNames.LOG)
         && !name.startsWith(Journal.FILE);
   }

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Jobs that write a file in each of many logs.
 final class LogFileLimitTest {
@@ -55,6 +57,22 @@ final class LogFileLimitTest {
                   })
               .isInstanceOf(DiskFullException.class);
           assertThat(free()).isBetween(RESERVE / 17, RESERVE / 8);
+          directory.close();
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"__cluster_metadata-0", "__cluster_metadata-quorum/group/current"})
+  void theMetadataLogMayTakeTheLastSixteenth(String folder) {
+    run(
+        () -> {
+          LogDirectory directory = open();
+          var disk = log(directory, 0, Fixture.CONFIG).home().host().disk();
+          disk.createDirectories(PATH.resolve(folder));
+          leave(RESERVE / 20);
+          Path vote = PATH.resolve(folder).resolve("vote");
+          SmallFile.replace(disk, vote, ByteBuffer.allocate(99));
+          assertThat(disk.exists(vote)).isTrue();
           directory.close();
         });
   }
