@@ -95,6 +95,10 @@ public final class TopicAudit {
       if (entry.topic == topic && (mayBeDue || present.contains(entry))) {
         entry.excuse = removal(entry).orElse(null);
         entry.mayLeaveHole = mayLeaveHole(entry);
+        // Compaction removes expired records without moving the start offset. A replica that was
+        // behind keeps its older ones, and copies the gap.
+        entry.wasGoneFromCompactedStart |=
+            entry.excuse == Excuse.RETENTION_TIME && topic.mayCompact() && isBeforeFirst(entry);
         entry.replacedBeforeRewind = null;
         entry.wasPresent = present.contains(entry);
       }
@@ -158,20 +162,18 @@ public final class TopicAudit {
                         topic.entries.stream()
                             .filter(each -> slot(each).equals(slot(entry)))
                             .toList()));
-    boolean isBeforeFirst =
-        entry.offset < firstOffsets.getOrDefault(entry.partition, Long.MAX_VALUE);
-    // Compaction removes expired records without moving the start offset. A replica that was behind
-    // keeps its older ones, and copies the gap.
-    if (isBeforeFirst
-        && topic.mayHaveCompacted()
-        && removal(entry).equals(Optional.of(Excuse.RETENTION_TIME))) {
-      entry.wasGoneFromCompactedStart = true;
-    }
     Checks.require(
-        loss.isPresent() || isBeforeFirst || entry.wasGoneFromCompactedStart || mayLeaveHole(entry),
+        loss.isPresent()
+            || isBeforeFirst(entry)
+            || entry.wasGoneFromCompactedStart
+            || mayLeaveHole(entry),
         () ->
             "%s is missing behind records that are there, and its excuse removes only the first ones"
                 .formatted(entry));
+  }
+
+  private boolean isBeforeFirst(Entry entry) {
+    return entry.offset < firstOffsets.getOrDefault(entry.partition, Long.MAX_VALUE);
   }
 
   /// Checks that a replica, which may lead next, has not deleted more than it may.

@@ -237,6 +237,11 @@ public final class TopicLedger {
     return mayCompact || entry.replacedBeforeRewind != null;
   }
 
+  /// Whether the topic may have had the policy `compact` since the last audit.
+  boolean mayCompact() {
+    return mayCompact;
+  }
+
   /// Whether the topic has ever had the policy `compact`.
   boolean mayHaveCompacted() {
     return mayHaveCompacted;
