@@ -21,6 +21,7 @@ final class MessageSource {
     IMPORTS.put("ArrayList", "java.util");
     IMPORTS.put("Collections", "java.util");
     IMPORTS.put("List", "java.util");
+    IMPORTS.put("UnaryOperator", "java.util.function");
     IMPORTS.put("Nullable", "org.jspecify.annotations");
   }
 

@@ -33,6 +33,7 @@ final class StructSource {
     readMethod();
     writeMethod();
     closeMethod();
+    new TopicIdsSource(message, out).method(struct, isMessage);
     toStringMethod();
     builder();
     if (isMessage) {

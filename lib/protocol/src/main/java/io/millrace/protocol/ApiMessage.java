@@ -1,6 +1,7 @@
 package io.millrace.protocol;
 
 import java.io.Closeable;
+import java.util.function.UnaryOperator;
 
 /// A message generated from one of the protocol's schemas.
 ///
@@ -17,6 +18,12 @@ public interface ApiMessage extends Closeable {
   /// Writes this message in `version`. Throws [UnsupportedVersionException] if the version is
   /// unknown, or if it has no field for a value that must not be left out.
   void write(MessageWriter writer, short version);
+
+  /// Returns a request or response with the value of each `topicId` field replaced. It takes over
+  /// the record batches.
+  default ApiMessage withTopicIds(UnaryOperator<Uuid> change) {
+    return this;
+  }
 
   /// Closes the record batches in this message, if its schema has any. The sending connection owns
   /// a message, and closes it whether it was sent or not.
