@@ -1,5 +1,6 @@
 package io.millrace.broker;
 
+import io.millrace.broker.api.AliasTranslation;
 import io.millrace.broker.api.ApiVersionsHandler;
 import io.millrace.broker.api.access.AccessRoutes;
 import io.millrace.cluster.Node;
@@ -267,12 +268,14 @@ final class ConnectionsPart implements Part, Tunnels.LocalServer {
     Metering metering =
         new Metering(quotas, controller.metadata(), node.host().clock(), node.config().topics());
     routes.replaceAll(route -> route.decorate(gate).decorate(metering::over));
+    AliasTranslation aliases = new AliasTranslation(controller.link());
     serve(
         listeners.clients(),
         routes,
         gate,
         all -> {
-          ApiRegistry apis = new ApiRegistry(all, metering);
+          ApiRegistry apis =
+              new ApiRegistry(all.stream().<ApiHandler<?>>map(aliases::over).toList(), metering);
           clientApis = apis;
           return apis;
         });

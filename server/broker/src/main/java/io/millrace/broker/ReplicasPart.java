@@ -207,6 +207,9 @@ final class ReplicasPart implements Part {
       } else {
         sessions.closeConsumers();
       }
+    } else if (!delta.newlyAliased().isEmpty()) {
+      // A session may have a renamed topic from before its deletion.
+      sessions.closeConsumers();
     }
   }
 

@@ -69,6 +69,11 @@ public record ImageDelta(
     return missing(before, after);
   }
 
+  /// The stored ids of the topics that clients know by a new id.
+  public List<Uuid> newlyAliased() {
+    return before.topics().aliases().renewedIn(after.topics().aliases());
+  }
+
   /// Whether the trash may have changed.
   public boolean changesTrash() {
     return !before.topics().trash().isSameAs(after.topics().trash()) || !deletedTopics().isEmpty();

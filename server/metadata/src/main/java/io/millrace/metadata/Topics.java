@@ -31,6 +31,7 @@ import org.pcollections.TreePMap;
 /// @param replicaCounts the number of replicas on each broker that has any
 /// @param trash the deleted topics that can be undeleted
 /// @param mirrors the topics that come from other clusters
+/// @param aliases the ids by which clients know renamed topics
 public record Topics(
     PSortedMap<String, Topic> byName,
     HashPMap<Uuid, String> namesById,
@@ -38,7 +39,8 @@ public record Topics(
     PSortedMap<Integer, Integer> replicaCounts,
     Trash trash,
     Mirrors mirrors,
-    Tables tables) {
+    Tables tables,
+    TopicAliases aliases) {
   static final Topics NONE =
       new Topics(
           TreePMap.empty(),
@@ -47,7 +49,8 @@ public record Topics(
           TreePMap.empty(),
           Trash.EMPTY,
           Mirrors.NONE,
-          Tables.NONE);
+          Tables.NONE,
+          TopicAliases.NONE);
 
   /// All topics, ordered by name.
   public Collection<Topic> all() {
@@ -100,7 +103,8 @@ public record Topics(
             replicaCounts,
             trash.apply(record),
             mirrors,
-            tables.apply(record))
+            tables.apply(record),
+            aliases.withoutAlias(record.topicId()))
         .with(Topic.empty(record.name(), record.topicId()), changed);
   }
 
@@ -133,28 +137,52 @@ public record Topics(
             counts,
             trash.apply(remove, topic, settings),
             mirrors,
-            tables)
-        .withoutGoneMirrorOf(topic.id());
+            tables,
+            aliases)
+        .forgetting(topic.id());
   }
 
   Topics apply(NoOpRecord record) {
     return new Topics(
-            byName, namesById, namesInMetrics, replicaCounts, trash.apply(record), mirrors, tables)
-        .withoutGoneMirrorOf(record.purgedTopic());
+            byName,
+            namesById,
+            namesInMetrics,
+            replicaCounts,
+            trash.apply(record),
+            mirrors,
+            tables,
+            aliases.apply(record))
+        .forgetting(record.purgedTopic());
   }
 
-  /// One request may delete thousands of topics, so most of them must not cost a pass.
-  private Topics withoutGoneMirrorOf(Uuid topicId) {
-    return mirrors.topics().containsKey(topicId) ? withoutGoneMirrors() : this;
+  /// Drops what belongs to a topic, if that is gone for good. One request may delete thousands of
+  /// topics, so most of them must not cost a pass.
+  private Topics forgetting(Uuid topicId) {
+    Topics next =
+        aliases.has(topicId) && !isKept(topicId) ? withAliases(aliases.without(topicId)) : this;
+    return mirrors.topics().containsKey(topicId) ? next.withoutGoneMirrors() : next;
+  }
+
+  private Topics withAliases(TopicAliases other) {
+    return new Topics(
+        byName, namesById, namesInMetrics, replicaCounts, trash, mirrors, tables, other);
   }
 
   Topics withMirrors(Mirrors other) {
-    return new Topics(byName, namesById, namesInMetrics, replicaCounts, trash, other, tables);
+    return new Topics(
+        byName, namesById, namesInMetrics, replicaCounts, trash, other, tables, aliases);
   }
 
   Topics apply(TableRecord record) {
     return new Topics(
-        byName, namesById, namesInMetrics, replicaCounts, trash, mirrors, tables.apply(record));
+        byName,
+        namesById,
+        namesInMetrics,
+        replicaCounts,
+        trash,
+        mirrors,
+        tables.apply(record),
+        aliases);
   }
 
   Topics withoutGoneMirrors() {
@@ -162,11 +190,24 @@ public record Topics(
   }
 
   /// Empties the trash if a node has registered that does not know it. That node deletes logs, and
-  /// leaves the trash out of its snapshots.
+  /// leaves the trash out of its snapshots. The same holds for aliases: all brokers must tell
+  /// clients the same ids.
   Topics supportedBy(Nodes nodes) {
+    TopicAliases known =
+        aliases.isEmpty() || nodes.firstWithout(TopicAliases.FEATURE, -1).isEmpty()
+            ? aliases
+            : TopicAliases.NONE;
     return trash.isEmpty() || nodes.firstWithout(Trash.FEATURE, -1).isEmpty()
-        ? this
-        : new Topics(byName, namesById, namesInMetrics, replicaCounts, Trash.EMPTY, mirrors, tables)
+        ? (known.equals(aliases) ? this : withAliases(known))
+        : new Topics(
+                byName,
+                namesById,
+                namesInMetrics,
+                replicaCounts,
+                Trash.EMPTY,
+                mirrors,
+                tables,
+                known)
             .withoutGoneMirrors();
   }
 
@@ -191,7 +232,8 @@ public record Topics(
         replicaCounts,
         trash,
         mirrors,
-        tables);
+        tables,
+        aliases);
   }
 
   private Topics with(Topic topic, int index, Partition partition, Set<String> changed) {
@@ -201,7 +243,7 @@ public record Topics(
         old.equals(partition.replicas())
             ? replicaCounts
             : counted(counted(replicaCounts, old, -1), partition.replicas(), 1);
-    return new Topics(byName, namesById, namesInMetrics, counts, trash, mirrors, tables)
+    return new Topics(byName, namesById, namesInMetrics, counts, trash, mirrors, tables, aliases)
         .with(topic.with(index, partition), changed);
   }
 
@@ -224,6 +266,7 @@ public record Topics(
           .partitions()
           .forEach((index, partition) -> records.add(partition.toRecord(topic.id(), index)));
     }
+    records.addAll(aliases.toRecords());
     records.addAll(mirrors.toRecords());
     records.addAll(tables.byId().values());
     return records;

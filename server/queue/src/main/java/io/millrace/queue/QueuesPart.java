@@ -14,8 +14,10 @@ import io.millrace.host.Host;
 import io.millrace.host.Tasks;
 import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.listeners.route.Route;
+import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
+import io.millrace.protocol.Uuid;
 import io.millrace.queue.api.ShareRoutes;
 import io.millrace.queue.partition.QueueMemory;
 import io.millrace.queue.partition.QueueServices;
@@ -39,6 +41,7 @@ final class QueuesPart implements Part {
   private final Host host;
   private final StateWorker worker;
   private final SharePartitions partitions;
+  private final ShareSessions sessions;
   private final QueueMetrics metrics;
   private final StateUpkeep upkeep;
   private final List<Route<?>> routes = new ArrayList<>();
@@ -73,7 +76,7 @@ final class QueuesPart implements Part {
             new QueueMemory(maxBytes),
             new QueueCounters());
     partitions = new SharePartitions(services, leaders::find, leaders::whyMissing);
-    ShareSessions sessions =
+    sessions =
         new ShareSessions(partitions, settings.get(BrokerKeys.GROUP_SHARE_MAX_SHARE_SESSIONS));
     ShareLag lag = new ShareLag(leaders, metadata, broker.peers(), host.clock());
     routes.addAll(ShareRoutes.ofCoordinators(broker.groups(), states, worker, lag));
@@ -106,6 +109,15 @@ final class QueuesPart implements Part {
   @Override
   public List<MetricSource> metrics() {
     return List.of(metrics);
+  }
+
+  /// A session may have a renamed topic from before its deletion.
+  @Override
+  public void onImage(ImageDelta delta) {
+    List<Uuid> renamed = delta.newlyAliased();
+    if (!renamed.isEmpty()) {
+      sessions.closeAllOf(renamed);
+    }
   }
 
   @Override

@@ -10,9 +10,12 @@ import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DeletedTopic;
+import io.millrace.metadata.Topic;
+import io.millrace.metadata.TopicAliases;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.trash.TrashRules;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.AlterTrashRequest;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DescribeDeletedLogsRequest;
@@ -54,12 +57,13 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
     return new Reply.Later(() -> response(undelete(request)));
   }
 
-  private Outcome undelete(UndeleteTopicRequest request) throws InterruptedException {
+  private Outcome undelete(UndeleteTopicRequest asked) throws InterruptedException {
     if (!latest.await(ListDeletedTopicsHandler.CATCH_UP_TIMEOUT)) {
       return new Outcome(
           ErrorCode.REQUEST_TIMED_OUT, "This broker has not caught up with the controller");
     }
     ClusterImage image = link.metadata().committed();
+    UndeleteTopicRequest request = asked.toBuilder().topicId(storedId(image, asked)).build();
     if (isBack(image, request)) {
       return confirmRetry(request);
     }
@@ -117,6 +121,17 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
         : Outcome.failed(
             ErrorCode.REQUEST_TIMED_OUT,
             "This broker's metadata are behind the controller's. Try again");
+  }
+
+  /// A retry has the alias that the undelete has replaced.
+  private static Uuid storedId(ClusterImage image, UndeleteTopicRequest request) {
+    TopicAliases aliases = image.topics().aliases();
+    Uuid id = aliases.resolve(request.topicId());
+    return image
+        .topic(request.newName())
+        .map(Topic::id)
+        .filter(back -> !image.topics().isKept(id) && aliases.has(back) && back.hasSameOrigin(id))
+        .orElse(id);
   }
 
   private static boolean isBack(ClusterImage image, UndeleteTopicRequest request) {

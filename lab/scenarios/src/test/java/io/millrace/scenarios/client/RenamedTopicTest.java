@@ -1,12 +1,20 @@
 package io.millrace.scenarios.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.broker.fixture.ClusterFixture;
 import io.millrace.client.Client;
 import io.millrace.client.Records;
+import io.millrace.client.Subscription;
+import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.error.ClientException;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.message.ProduceRequest;
+import io.millrace.protocol.message.ProduceResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A topic that is undeleted under another name keeps its id.
+/// A topic that is undeleted under another name is a new topic for clients.
 class RenamedTopicTest {
   private static ClusterFixture cluster(int brokers) {
     var scenario = new ClusterFixture(brokers, "deleted.topic.retention.ms", "3600000");
@@ -53,6 +61,132 @@ class RenamedTopicTest {
             }
           });
     }
+  }
+
+  @Test
+  void everyNewNameHasAnIdOfItsOwnAndTheOffsets() {
+    try (ClusterFixture scenario = cluster(3)) {
+      List<Uuid> ids = new ArrayList<>();
+      List<String> handled = new ArrayList<>();
+      scenario.create("a", 1, 3, Map.of());
+      scenario.run(
+          client -> {
+            var topics = client.admin().topics();
+            String name = "a";
+            for (String next : List.of("b", "b", "a", "c")) {
+              client.topic(name).send("key", next);
+              try (Subscription _ =
+                  client.topic(name).consume("readers").start(each -> handled.add(each.value()))) {
+                scenario.sleep(Duration.ofSeconds(20));
+              }
+              ids.add(client.describe(name).id());
+              topics.delete(name);
+              DeletedTopic deleted = topics.listLatestDeleted().getFirst();
+              assertThat(deleted.id()).isEqualTo(ids.getLast());
+              topics.undelete(deleted, next);
+              // As after a lost response.
+              topics.undelete(deleted, next);
+              name = next;
+              scenario.await("the metadata", scenario.cluster::isKnownEverywhere);
+            }
+            ids.add(client.describe("c").id());
+          });
+      assertThat(handled).containsExactly("b", "b", "a", "c");
+      assertThat(ids.remove(2)).isEqualTo(ids.get(1));
+      assertThat(ids).doesNotHaveDuplicates();
+
+      scenario.cluster.nodes().forEach(node -> node.kill());
+      scenario.cluster.nodes().forEach(node -> node.restart());
+      scenario.pass(Duration.ofSeconds(30));
+      scenario.run(
+          client -> {
+            assertThat(client.describe("c").id()).isEqualTo(ids.getLast());
+            assertThat(values(client, "c")).isEqualTo(handled);
+            client.admin().topics().purge("c");
+          });
+      assertThat(scenario.cluster.image().topic("c")).isEmpty();
+      assertThat(scenario.cluster.image().topics().aliases().isEmpty()).isTrue();
+    }
+  }
+
+  /// franz-go keeps a topic's id for as long as it runs.
+  @Test
+  void aProducerThatKeepsTheOldIdIsRefusedForGood() {
+    try (ClusterFixture scenario = cluster(1)) {
+      scenario.create("orders", 1, 1, Map.of());
+      Uuid old = scenario.cluster.image().topic("orders").orElseThrow().id();
+      List<ErrorCode> errors = new ArrayList<>();
+      Tap stubborn =
+          exchange -> {
+            if (exchange.request() instanceof ProduceRequest produce) {
+              Uuid current = produce.topicData().getFirst().topicId();
+              exchange.changeRequest(produce.withTopicIds(_ -> old));
+              exchange.changeAnswer(
+                  ProduceResponse.class,
+                  response -> {
+                    var topic = response.responses().getFirst();
+                    assertThat(topic.topicId()).isEqualTo(old);
+                    errors.add(
+                        ErrorCode.forCode(topic.partitionResponses().getFirst().errorCode()));
+                    return response.withTopicIds(_ -> current);
+                  });
+            }
+          };
+      scenario.run(
+          () -> {
+            try (Client admin = scenario.connect(false);
+                Client client = scenario.connect(stubborn)) {
+              admin.admin().topics().delete("orders");
+              admin.admin().topics().undelete("orders", "rescued");
+              admin.admin().topics().create(NewTopic.of("orders"));
+              assertThatThrownBy(() -> client.topic("orders").send("key", "new"))
+                  .isInstanceOf(ClientException.class);
+              assertThat(values(admin, "rescued")).isEmpty();
+            }
+          });
+      assertThat(errors).containsOnly(ErrorCode.UNKNOWN_TOPIC_ID);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aQueueWorkerOfTheOldNameLeavesItsJobs(boolean isPaused) {
+    List<String> handled = new ArrayList<>();
+    try (ClusterFixture scenario = cluster(1)) {
+      scenario.create("orders", 1, 1, Map.of());
+      scenario.run(
+          () -> {
+            try (Client admin = scenario.connect(false);
+                Client client = scenario.connect(false);
+                Subscription old =
+                    client
+                        .queue("workers", "orders")
+                        .start(job -> handled.add(job.topic() + " " + job.value()))) {
+              scenario.sleep(Duration.ofSeconds(10));
+              admin.topic("orders").send("key", "old");
+              scenario.sleep(Duration.ofSeconds(5));
+              if (isPaused) {
+                old.pause();
+                scenario.sleep(Duration.ofSeconds(7));
+              }
+              admin.admin().topics().delete("orders");
+              admin.admin().topics().create(NewTopic.of("orders"));
+              admin.admin().topics().undelete("orders", "rescued");
+              admin.topic("rescued").send("key", "kept");
+              old.resume();
+              scenario.sleep(Duration.ofSeconds(20));
+              admin.topic("orders").send("key", "new");
+              scenario.sleep(Duration.ofSeconds(10));
+              try (Subscription _ =
+                  admin
+                      .queue("workers", "rescued")
+                      .start(job -> handled.add(job.topic() + " " + job.value()))) {
+                scenario.sleep(Duration.ofSeconds(20));
+              }
+            }
+          });
+    }
+    assertThat(handled).containsExactly("orders old", "orders new", "rescued kept");
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ public final class Ledger {
   private final LongSupplier nanos;
   private final List<Entry> entries = new ArrayList<>();
   private final SortedMap<Uuid, TopicLedger> topics = new TreeMap<>();
+
+  /// The stored id for each alias that a renamed topic has had.
+  private final Map<Uuid, Uuid> storedIds = new HashMap<>();
 
   /// The settings that a topic without any of its own has had, by the values that were given.
   private final Map<Map<String, String>, Config> defaults = new LinkedHashMap<>();
@@ -106,7 +110,8 @@ public final class Ledger {
   }
 
   public TopicLedger topic(Uuid id) {
-    return Objects.requireNonNull(topics.get(id), () -> "no topic has had the id " + id);
+    return Objects.requireNonNull(
+        topics.get(storedIds.getOrDefault(id, id)), () -> "no topic has had the id " + id);
   }
 
   /// The topics that have, or once had, a name.
@@ -249,6 +254,7 @@ public final class Ledger {
   /// Notes the settings that are in force now.
   public void applySettings(Metadata site) {
     ClusterImage image = site.image();
+    storedIds.putAll(image.topics().aliases().storedIds());
     site.configs(image, "").forEach(config -> defaults.putIfAbsent(config.given(), config));
     for (Topic each : image.topics().all()) {
       if (TopicKind.of(each.name()).isPresent()) {

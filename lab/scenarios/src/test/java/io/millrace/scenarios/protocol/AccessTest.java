@@ -231,7 +231,7 @@ final class AccessTest {
       }
       allow(needed.toArray(AclBinding[]::new));
       topics.undelete("gone", "mine");
-      assertThat(root.describe("mine").id()).isEqualTo(deleted.id());
+      assertThat(root.describe("mine").id()).matches(deleted.id()::hasSameOrigin);
     }
   }
 

@@ -158,7 +158,7 @@ final class MirrorFeature implements Feature {
     return world
         .image()
         .topic(topic.name())
-        .filter(each -> each.id().equals(topic.topicId()))
+        .filter(each -> world.image().topics().aliases().swap(each.id()).equals(topic.topicId()))
         .isPresent();
   }
 }

@@ -376,7 +376,7 @@ public final class Metadata implements Closeable {
   ///
   /// @param id the new topic's id; zero if unknown
   public void noteCreated(String topic, Uuid id) {
-    forget(topic, cached -> !id.isZero() && !cached.equals(id));
+    forget(topic, cached -> !id.isZero() && !cached.hasSameOrigin(id));
   }
 
   private void forget(String topic, Predicate<Uuid> isGone) {

@@ -3,6 +3,7 @@ package io.millrace.broker.replicas;
 import io.millrace.cluster.peer.PeerConnections;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
+import io.millrace.metadata.TopicAliases;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -27,7 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /// Broker `id`'s replica of a log. It is read as a consumer does, so that a leader does not mistake
 /// this broker for a lagging follower.
-record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log)
+///
+/// @param aliases are needed because the peer takes these fetches for a consumer's
+record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log, TopicAliases aliases)
     implements OtherReplicas.Peer {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLog.class);
 
@@ -158,7 +161,7 @@ record PeerLog(Clock clock, PeerConnections peers, int id, PartitionLog log)
             .topics(
                 List.of(
                     FetchRequest.FetchTopic.builder()
-                        .topicId(log.topicId())
+                        .topicId(aliases.swap(log.topicId()))
                         .partitions(
                             List.of(
                                 FetchRequest.FetchPartition.builder()

@@ -90,7 +90,7 @@ public final class PeerRecords implements OtherReplicas {
     TreeMap<Long, Answer> laterParts = new TreeMap<>();
     for (int id : all) {
       boolean isActive = image.broker(id).filter(Broker::isActive).isPresent();
-      PeerLog peer = new PeerLog(clock, peers, id, log);
+      PeerLog peer = new PeerLog(clock, peers, id, log, image.topics().aliases());
       Answer answer = isActive ? peer.read(missing) : new Answer.Unknown();
       boolean isDeleted = id == placement.get().leader() || missing.to() <= log.logStartOffset();
       // A follower may delete records before its leader does, which says nothing about the others.
@@ -175,7 +175,7 @@ public final class PeerRecords implements OtherReplicas {
         .filter(placement -> placement.isr().contains(brokerId))
         .flatMap(placement -> placement.isr().stream())
         .filter(id -> id != brokerId && image.broker(id).filter(Broker::isActive).isPresent())
-        .<Peer>map(id -> new PeerLog(clock, peers, id, log))
+        .<Peer>map(id -> new PeerLog(clock, peers, id, log, image.topics().aliases()))
         .toList();
   }
 
@@ -190,7 +190,7 @@ public final class PeerRecords implements OtherReplicas {
     ClusterImage image = metadata.committed();
     for (int id : placement(image, log).map(this::complete).orElse(Set.of())) {
       if (image.broker(id).filter(Broker::isActive).isPresent()
-          && new PeerLog(clock, peers, id, log).verify()) {
+          && new PeerLog(clock, peers, id, log, image.topics().aliases()).verify()) {
         return true;
       }
     }

@@ -6,6 +6,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.MaskSettings;
 import io.millrace.metadata.SchemaSettings;
+import io.millrace.metadata.TopicAliases;
 import io.millrace.metadata.Trash;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.identity.Memberships;
@@ -97,6 +98,7 @@ public final class SupportedFeatures {
     ranges.put(Tables.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(MaskSettings.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Trash.FEATURE, new FeatureRange((short) 1, (short) 1));
+    ranges.put(TopicAliases.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Archive.FEATURE, new FeatureRange((short) 1, (short) 1));
     ranges.put(Archive.TICKETS_FEATURE, new FeatureRange((short) 1, (short) 1));
     return ranges;

@@ -9,6 +9,7 @@ import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.Deletion;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.Partition;
+import io.millrace.metadata.TopicAliases;
 import io.millrace.metadata.Trash;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
@@ -225,9 +226,46 @@ final class TrashTest {
   @Test
   void thereIsNoTrashWhileAnEarlierVersionIsRegistered() {
     createAndDelete("a", 1);
+    registerWithOnly("other");
+    assertThat(trash().isEmpty()).isTrue();
+    createAndDelete("a", 1);
+    assertThat(trash().isEmpty()).isTrue();
+  }
+
+  @Test
+  void anAliasLastsAsLongAsItsTopic() {
+    Uuid id = createAndDelete("a", 1);
+    assertThat(undelete(id, "b", "1:1")).isEqualTo(Outcome.DONE);
+    Uuid alias = aliases().swap(id);
+    assertThat(alias).isNotEqualTo(id).matches(id::hasSameOrigin);
+    assertThat(aliases().swap(alias)).isEqualTo(id);
+
+    run(new EvictTopic(id));
+    delete("b");
+    assertThat(aliases().resolve(alias)).isEqualTo(id);
+    assertThat(run(new PurgeTopic("b", alias))).isEqualTo(Outcome.DONE);
+    assertThat(aliases().isEmpty()).isTrue();
+  }
+
+  @Test
+  void thereAreNoAliasesWhileAnEarlierVersionIsRegistered() {
+    Uuid id = createAndDelete("a", 1);
+    assertThat(undelete(id, "b", "1:1")).isEqualTo(Outcome.DONE);
+    registerWithOnly(Trash.FEATURE);
+    assertThat(aliases().isEmpty()).isTrue();
+    id = createAndDelete("a", 1);
+    assertThat(undelete(id, "c", "1:1")).isEqualTo(Outcome.DONE);
+    assertThat(aliases().isEmpty()).isTrue();
+  }
+
+  private TopicAliases aliases() {
+    return image.topics().aliases();
+  }
+
+  private void registerWithOnly(String feature) {
     RegisterBroker fourth = Clusters.broker(4, "");
     SortedMap<String, FeatureRange> features =
-        new TreeMap<>(Map.of("other", new FeatureRange((short) 1, (short) 1)));
+        new TreeMap<>(Map.of(feature, new FeatureRange((short) 1, (short) 1)));
     run(
         new RegisterBroker(
             4,
@@ -237,8 +275,5 @@ final class TrashTest {
             fourth.logDirs(),
             features,
             -1));
-    assertThat(trash().isEmpty()).isTrue();
-    createAndDelete("a", 1);
-    assertThat(trash().isEmpty()).isTrue();
   }
 }

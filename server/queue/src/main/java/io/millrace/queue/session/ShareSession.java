@@ -115,6 +115,15 @@ public final class ShareSession {
             : new Refusal(error, error.message()));
   }
 
+  boolean hasAnyOf(Collection<Uuid> topicIds) {
+    lock.lock();
+    try {
+      return subscriptions.keySet().stream().anyMatch(key -> topicIds.contains(key.topicId()));
+    } finally {
+      lock.unlock();
+    }
+  }
+
   boolean isOpen() {
     return isOpen;
   }

@@ -6,9 +6,11 @@ import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.protocol.Sessionless;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.queue.partition.SharePartitions;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -172,6 +174,18 @@ public final class ShareSessions {
       lock.unlock();
     }
     opened.forEach(session -> close(session, !isDismissed));
+  }
+
+  /// Closes the sessions that have a partition of these topics. The deliveries do not count.
+  public void closeAllOf(Collection<Uuid> topicIds) {
+    List<ShareSession> all;
+    lock.lock();
+    try {
+      all = List.copyOf(sessions.values());
+    } finally {
+      lock.unlock();
+    }
+    all.stream().filter(each -> each.hasAnyOf(topicIds)).forEach(each -> close(each, false));
   }
 
   public int size() {

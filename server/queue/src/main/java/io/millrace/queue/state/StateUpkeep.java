@@ -94,7 +94,7 @@ public record StateUpkeep(
     RedriveRecordsRequest request =
         RedriveRecordsRequest.builder()
             .groupId(key.groupId())
-            .topicId(key.topicId())
+            .topicId(lag.metadata().committed().topics().aliases().swap(key.topicId()))
             .partitionIndex(key.partition())
             .validateOnly(true)
             .build();

@@ -66,18 +66,15 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
   private final BatchCheck check;
   private final RejectedBatches refused;
   private final Traffic traffic;
-  private final RenameFence renames;
   private final Notices notices;
   private final NamedRecords named = new NamedRecords(Runtime.getRuntime().maxMemory());
 
-  ProduceHandler(
+  public ProduceHandler(
       PartitionLocator partitions,
       Clock clock,
       ProduceVerification verification,
       BatchCheck check,
-      Traffic traffic,
-      RenameFence renames) {
-    this.renames = renames;
+      Traffic traffic) {
     this.check = check;
     this.traffic = traffic;
     this.partitions = partitions;
@@ -121,17 +118,9 @@ public final class ProduceHandler implements ApiHandler<ProduceRequest> {
             clock.wallMs());
     for (ProduceRequest.TopicProduceData topic : request.topicData()) {
       List<Append> ofTopic = new ArrayList<>(topic.partitionData().size());
-      // Without acks, a refusal would lose the records of a producer that means the new name.
-      Optional<String> renamed =
-          context.version() >= FIRST_VERSION_WITH_IDS && acks != ACKS_NONE
-              ? renames.refusal(topic.topicId(), context.caller().address())
-              : Optional.empty();
       for (ProduceRequest.PartitionProduceData data : topic.partitionData()) {
         PartitionKey key = key(topic, data, context.version());
-        Append append =
-            renamed.isPresent()
-                ? Append.failed(data.index(), ErrorCode.UNKNOWN_TOPIC_ID, renamed.get())
-                : append(key, data, verified.of(key), request, context);
+        Append append = append(key, data, verified.of(key), request, context);
         if (append.error() == ErrorCode.NONE) {
           refused.forget(key, data.records());
         } else {

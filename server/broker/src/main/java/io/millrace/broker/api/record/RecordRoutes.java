@@ -27,11 +27,9 @@ public final class RecordRoutes {
       Traffic traffic,
       Clock clock) {
     RecordGuards guards = new RecordGuards(new TopicIds(metadata));
-    RenameFence renames = new RenameFence(metadata::committed, clock);
     return List.of(
         new Route<>(
-            new ProduceHandler(locator, clock, verification, check, traffic, renames),
-            guards::produce),
+            new ProduceHandler(locator, clock, verification, check, traffic), guards::produce),
         new Route<>(new FetchHandler(sessions, clock, limits.maxBytes()), guards::fetch),
         new Route<>(
             new ListOffsetsHandler(locator, clock, limits.storeTimeout()), guards::listOffsets),

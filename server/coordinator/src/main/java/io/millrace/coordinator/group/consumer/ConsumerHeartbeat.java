@@ -204,6 +204,8 @@ final class ConsumerHeartbeat {
             .memberEpoch(after.epoch())
             .heartbeatIntervalMs(intervalMs(draft.group(), after));
     if (wantsAssignment()
+        || (after.epoch() != before.epoch()
+            && context.hasAlias(after.current().assigned().byTopic().keySet()))
         || !after.current().assigned().hasSamePartitions(before.current().assigned())) {
       response.assignment(assignment(after.current().assigned().toAssignment()));
     }

@@ -7,6 +7,8 @@ import io.millrace.coordinator.Now;
 import io.millrace.coordinator.StateBudget;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommittedMetadata;
+import io.millrace.protocol.Uuid;
+import java.util.Collection;
 
 /// The settings, metadata and services that a [GroupPart] works with.
 ///
@@ -56,5 +58,11 @@ public record GroupContext<T>(
   /// How many bytes one step of a long operation may write.
   public long maxStepBytes() {
     return Math.clamp(maxRecordBytes() / 2, 1, STEP_BYTES);
+  }
+
+  /// Whether clients know one of these topics by an alias. A member's assignment may then stay the
+  /// same while its ids change.
+  public boolean hasAlias(Collection<Uuid> topicIds) {
+    return topicIds.stream().anyMatch(image().topics().aliases()::has);
   }
 }

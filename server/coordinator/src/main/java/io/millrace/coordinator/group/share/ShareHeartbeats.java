@@ -137,7 +137,9 @@ final class ShareHeartbeats {
     boolean needsAssignment =
         request.subscribedTopicNames() != null
             || request.memberEpoch() != before.epoch()
-            || !after.assigned().equals(before.assigned());
+            || !after.assigned().equals(before.assigned())
+            || (after.epoch() != before.epoch()
+                && context.hasAlias(after.assigned().toMap().keySet()));
     return draft.decision(
         new ShareAnswer<>(
             response(draft.group(), after, needsAssignment), states.claimWork(draft, now)));

@@ -32,7 +32,8 @@ public record PurgeTopic(String name, Uuid id, boolean onlyIfDeleted) implements
   @Override
   public Decision<Outcome> decide(Situation situation) {
     ClusterImage image = situation.image();
-    Optional<Topic> live = image.topic(id);
+    Uuid stored = image.topics().aliases().resolve(id);
+    Optional<Topic> live = image.topic(stored);
     if (onlyIfDeleted && live.isPresent()) {
       return Decision.unchanged(
           Outcome.failed(
@@ -40,7 +41,7 @@ public record PurgeTopic(String name, Uuid id, boolean onlyIfDeleted) implements
               "Topic '%s' with id %s has been undeleted. To purge it anyway, purge it by its name"
                   .formatted(name, id)));
     }
-    Optional<Topic> found = image.topics().findKept(id);
+    Optional<Topic> found = image.topics().findKept(stored);
     if (found.filter(topic -> topic.name().equals(name)).isEmpty()) {
       return Decision.unchanged(
           Outcome.failed(
@@ -59,13 +60,13 @@ public record PurgeTopic(String name, Uuid id, boolean onlyIfDeleted) implements
     List<MetadataRecord> records = new ArrayList<>();
     records.add(
         live.isPresent()
-            ? RemoveTopicRecord.builder().topicId(id).build()
-            : Trash.recordToDrop(id));
-    records.addAll(image.archive().recordsToPurge(id, image.offset()));
+            ? RemoveTopicRecord.builder().topicId(stored).build()
+            : Trash.recordToDrop(stored));
+    records.addAll(image.archive().recordsToPurge(stored, image.offset()));
     for (TableRecord table : image.tables().byId().values()) {
       boolean isOfGoneNamesake =
           table.topic().equals(name) && !image.topics().isKept(table.topicId());
-      if (!table.isDropped() && (table.topicId().equals(id) || isOfGoneNamesake)) {
+      if (!table.isDropped() && (table.topicId().equals(stored) || isOfGoneNamesake)) {
         records.add(Tables.recordToDrop(table));
       }
     }

@@ -4,6 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
+import io.millrace.metadata.TopicAliases;
 import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
@@ -25,7 +26,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Brings a topic back from the trash, with its id and settings.
+/// Brings a topic back from the trash, with its id and settings. Under another name, clients get a
+/// new id ([TopicAliases]).
 ///
 /// The metadata of a deleted topic do not follow what happens to disks and brokers. So the brokers
 /// are asked for their copies first. Only a replica that had all committed records, and whose copy
@@ -99,7 +101,12 @@ public record UndeleteTopic(
       }
       partitions.put(each.getKey(), returned(before, isr, found, situation.nowMs()));
     }
-    List<MetadataRecord> records = new ArrayList<>(deleted.recordsToCreate(name, partitions));
+    List<MetadataRecord> records = new ArrayList<>();
+    if (!name.equals(deleted.name())
+        && image.nodes().firstWithout(TopicAliases.FEATURE, -1).isEmpty()) {
+      records.add(TopicAliases.recordToRenew(id, situation.entropy()));
+    }
+    records.addAll(deleted.recordsToCreate(name, partitions));
     withoutProgress(image, deleted).ifPresent(records::add);
     return new Decision<>(records, Outcome.DONE);
   }
