@@ -26,10 +26,10 @@ record TopicIdsSource(MessageSchema message, JavaWriter out) {
     String value = "this." + field.name();
     String changed =
         switch (field.type()) {
-          case FieldType.Array array ->
+          case FieldType.Array _ ->
               value + ".stream().map(each -> each.withTopicIds(change)).toList()";
-          case FieldType.Struct struct -> value + ".withTopicIds(change)";
-          default -> "change.apply(" + value + ")";
+          case FieldType.Struct _ -> value + ".withTopicIds(change)";
+          case FieldType.Scalar _, FieldType.Data _ -> "change.apply(" + value + ")";
         };
     String orNull = field.isNullable() ? value + " == null ? null : " : "";
     out.line("builder." + field.name() + " = " + orNull + changed + ";");

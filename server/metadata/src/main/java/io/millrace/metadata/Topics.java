@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.alias.TopicAliases;
 import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.ClearElrRecord;
 import io.millrace.metadata.record.MetadataRecord;
@@ -104,7 +105,7 @@ public record Topics(
             trash.apply(record),
             mirrors,
             tables.apply(record),
-            aliases.withoutAlias(record.topicId()))
+            aliases)
         .with(Topic.empty(record.name(), record.topicId()), changed);
   }
 
@@ -196,7 +197,7 @@ public record Topics(
     TopicAliases known =
         aliases.isEmpty() || nodes.firstWithout(TopicAliases.FEATURE, -1).isEmpty()
             ? aliases
-            : TopicAliases.NONE;
+            : aliases.withdrawn();
     return trash.isEmpty() || nodes.firstWithout(Trash.FEATURE, -1).isEmpty()
         ? (known.equals(aliases) ? this : withAliases(known))
         : new Topics(

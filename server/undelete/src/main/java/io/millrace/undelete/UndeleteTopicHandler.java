@@ -11,7 +11,7 @@ import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.Topic;
-import io.millrace.metadata.TopicAliases;
+import io.millrace.metadata.alias.TopicAliases;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.trash.TrashRules;
 import io.millrace.protocol.ApiMessage;

@@ -109,6 +109,35 @@ class RenamedTopicTest {
     }
   }
 
+  @Test
+  void readersGoOnIfTheNameIsBackBetweenTwoHeartbeats() {
+    List<String> handled = new ArrayList<>();
+    try (ClusterFixture scenario = cluster(1)) {
+      scenario.create("a", 1, 1, Map.of());
+      scenario.run(
+          () -> {
+            try (Client admin = scenario.connect(false);
+                Client client = scenario.connect(false);
+                Subscription _ =
+                    client.topic("a").consume("group").start(each -> handled.add(each.value()));
+                Subscription _ =
+                    client.queue("queue", "a").start(job -> handled.add(job.value()))) {
+              scenario.sleep(Duration.ofSeconds(12));
+              admin.topic("a").send("key", "before");
+              scenario.sleep(Duration.ofSeconds(10));
+              var topics = admin.admin().topics();
+              topics.delete("a");
+              topics.undelete("a", "b");
+              topics.delete("b");
+              topics.undelete("b", "a");
+              admin.topic("a").send("key", "after");
+              scenario.sleep(Duration.ofMinutes(1));
+            }
+          });
+    }
+    assertThat(handled).containsExactly("before", "before", "after", "after");
+  }
+
   /// franz-go keeps a topic's id for as long as it runs.
   @Test
   void aProducerThatKeepsTheOldIdIsRefusedForGood() {

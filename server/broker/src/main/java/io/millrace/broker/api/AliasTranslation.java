@@ -6,8 +6,8 @@ import io.millrace.listeners.request.HandlerDecorator;
 import io.millrace.listeners.request.Reply;
 import io.millrace.listeners.request.RequestContext;
 import io.millrace.metadata.CommittedMetadata;
-import io.millrace.metadata.TopicAliases;
 import io.millrace.metadata.Topics;
+import io.millrace.metadata.alias.TopicAliases;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.DeleteTopicsRequest;
@@ -45,6 +45,7 @@ public final class AliasTranslation {
           ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS,
           ApiKey.ALTER_SHARE_GROUP_OFFSETS,
           ApiKey.DELETE_SHARE_GROUP_OFFSETS,
+          ApiKey.DESCRIBE_MIRRORS,
           ApiKey.LIST_DELETED_TOPICS);
 
   private final CommittedMetadata metadata;
@@ -69,10 +70,6 @@ public final class AliasTranslation {
 
   private TopicAliases aliases() {
     return metadata.committed().topics().aliases();
-  }
-
-  private static ApiMessage translate(ApiMessage message, TopicAliases aliases) {
-    return aliases.isEmpty() ? message : message.withTopicIds(aliases::swap);
   }
 
   /// The controller would not recognize an alias that this broker does not know yet.
@@ -111,8 +108,8 @@ public final class AliasTranslation {
         return handler.handle(request, context);
       }
       return handler
-          .handle(translate(request, before), context)
-          .map(response -> translate(response, isTelling ? aliases() : before));
+          .handle(before.swap(request), context)
+          .map(response -> (isTelling ? aliases() : before).swap(response));
     }
   }
 }

@@ -3,7 +3,7 @@ package io.millrace.broker.replicas;
 import io.millrace.cluster.peer.PeerConnections;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
-import io.millrace.metadata.TopicAliases;
+import io.millrace.metadata.alias.TopicAliases;
 import io.millrace.protocol.RecordData;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;

@@ -31,9 +31,8 @@ final class AliasTranslationTest {
             // Their handlers accept both.
             ApiKey.UNDELETE_TOPIC,
             ApiKey.PURGE_TOPIC,
-            // New and mirrored topics have no alias, and a table outlives its topic's.
+            // A new topic has no alias, and a table outlives its topic's.
             ApiKey.CREATE_TOPICS,
-            ApiKey.DESCRIBE_MIRRORS,
             ApiKey.DESCRIBE_TABLES);
   }
 

@@ -9,8 +9,8 @@ import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.Deletion;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.Partition;
-import io.millrace.metadata.TopicAliases;
 import io.millrace.metadata.Trash;
+import io.millrace.metadata.alias.TopicAliases;
 import io.millrace.metadata.config.BrokerConfigs;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.decision.Command;
@@ -251,11 +251,13 @@ final class TrashTest {
   void thereAreNoAliasesWhileAnEarlierVersionIsRegistered() {
     Uuid id = createAndDelete("a", 1);
     assertThat(undelete(id, "b", "1:1")).isEqualTo(Outcome.DONE);
+    TopicAliases before = aliases();
     registerWithOnly(Trash.FEATURE);
-    assertThat(aliases().isEmpty()).isTrue();
+    assertThat(aliases().swap(id)).isEqualTo(id);
+    assertThat(before.renewedIn(aliases())).containsExactly(id);
     id = createAndDelete("a", 1);
     assertThat(undelete(id, "c", "1:1")).isEqualTo(Outcome.DONE);
-    assertThat(aliases().isEmpty()).isTrue();
+    assertThat(aliases().swap(id)).isEqualTo(id);
   }
 
   private TopicAliases aliases() {

@@ -5,6 +5,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.Topic;
+import io.millrace.protocol.Uuid;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +26,7 @@ public final class SubscribedTopics {
 
   /// Whether the delta changes a property on which assignments depend.
   public static boolean isChanged(ImageDelta delta) {
-    if (!delta.changedBrokers().isEmpty()) {
+    if (!delta.changedBrokers().isEmpty() || !delta.newlyAliased().isEmpty()) {
       return true;
     }
     for (String name : delta.changedTopics()) {
@@ -57,6 +58,8 @@ public final class SubscribedTopics {
       Topic topic = image.topics().byName().get(name);
       if (topic != null) {
         hash = mix(hash, hash(topic, image));
+        Uuid alias = image.topics().aliases().swap(topic.id());
+        hash = alias.equals(topic.id()) ? hash : mix(hash, alias.leastSignificantBits());
       }
     }
     return hash;

@@ -38,7 +38,7 @@ public record PurgeTopic(String name, Uuid id, boolean onlyIfDeleted) implements
       return Decision.unchanged(
           Outcome.failed(
               ErrorCode.TOPIC_ALREADY_EXISTS,
-              "Topic '%s' with id %s has been undeleted. To purge it anyway, purge it by its name"
+              "Topic '%s' with id %s has been undeleted, possibly under another name. Delete it again first"
                   .formatted(name, id)));
     }
     Optional<Topic> found = image.topics().findKept(stored);

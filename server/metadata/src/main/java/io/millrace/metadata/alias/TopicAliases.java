@@ -1,8 +1,9 @@
-package io.millrace.metadata;
+package io.millrace.metadata.alias;
 
 import io.millrace.host.Entropy;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.NoOpRecord;
+import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.Uuid;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,7 @@ import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
 
 /// The ids by which clients know the topics that were undeleted under another name: a part of
-/// [Topics]. Clients take an id for a name, some for as long as they run, and would send the old
+/// `Topics`. Clients take an id for a name, some for as long as they run, and would send the old
 /// name's records to the renamed topic. Logs, offsets, queues, tables and the object store keep the
 /// stored id.
 ///
@@ -20,7 +21,7 @@ public record TopicAliases(PSortedMap<Uuid, Uuid> aliases, PSortedMap<Uuid, Uuid
   /// The feature that a node advertises in its registration.
   public static final String FEATURE = "millrace.topic.aliases";
 
-  static final TopicAliases NONE = new TopicAliases(TreePMap.empty(), TreePMap.empty());
+  public static final TopicAliases NONE = new TopicAliases(TreePMap.empty(), TreePMap.empty());
 
   public boolean isEmpty() {
     return aliases.isEmpty();
@@ -38,12 +39,17 @@ public record TopicAliases(PSortedMap<Uuid, Uuid> aliases, PSortedMap<Uuid, Uuid
     return alias != null ? alias : resolve(id);
   }
 
+  /// Returns a request or response with all its topic ids swapped.
+  public ApiMessage swap(ApiMessage message) {
+    return isEmpty() ? message : message.withTopicIds(this::swap);
+  }
+
   /// Returns the stored id for an alias, and any other id as it is.
   public Uuid resolve(Uuid id) {
     return storedIds.getOrDefault(id, id);
   }
 
-  /// The stored ids whose alias is new, or another one, in `after`.
+  /// The stored ids of the topics that clients know by another id in `after`.
   public List<Uuid> renewedIn(TopicAliases after) {
     return equals(after)
         ? List.of()
@@ -59,7 +65,7 @@ public record TopicAliases(PSortedMap<Uuid, Uuid> aliases, PSortedMap<Uuid, Uuid
     return NoOpRecord.builder().aliasedTopic(storedId).alias(alias).build();
   }
 
-  TopicAliases apply(NoOpRecord record) {
+  public TopicAliases apply(NoOpRecord record) {
     Uuid id = record.aliasedTopic();
     if (id.isZero()) {
       return this;
@@ -69,18 +75,21 @@ public record TopicAliases(PSortedMap<Uuid, Uuid> aliases, PSortedMap<Uuid, Uuid
         others.aliases.plus(id, record.alias()), others.storedIds.plus(record.alias(), id));
   }
 
-  TopicAliases without(Uuid storedId) {
+  public TopicAliases without(Uuid storedId) {
     Uuid alias = aliases.get(storedId);
     return alias == null ? this : new TopicAliases(aliases.minus(storedId), storedIds.minus(alias));
   }
 
-  /// Frees an id for a new topic: a mirror may bring a topic back with its alias as the stored id.
-  TopicAliases withoutAlias(Uuid alias) {
-    Uuid storedId = storedIds.get(alias);
-    return storedId == null ? this : without(storedId);
+  /// Gives clients the stored ids again. The entries stay, so that groups resend their assignments.
+  public TopicAliases withdrawn() {
+    PSortedMap<Uuid, Uuid> same = TreePMap.empty();
+    for (Uuid id : aliases.keySet()) {
+      same = same.plus(id, id);
+    }
+    return new TopicAliases(same, same);
   }
 
-  List<? extends MetadataRecord> toRecords() {
+  public List<? extends MetadataRecord> toRecords() {
     return aliases.entrySet().stream().map(TopicAliases::record).toList();
   }
 
