@@ -209,6 +209,48 @@ final class LosingASiteTest extends TwoSites {
     assertThat(east.cluster.image().mirrors().topics()).hasSize(1);
   }
 
+  @Test
+  void aRenamedTopicFailsOverAndBack() {
+    start();
+    renameInTheEast();
+    mirror();
+    west.order(command("failover"));
+    west.write("renamed", "west");
+    east.order(command("reverse", west));
+    east.awaitCopied();
+    assertThat(east.read("renamed")).hasSize(3).isEqualTo(west.read("renamed"));
+    assertThat(east.differences("renamed")).isEmpty();
+
+    east.order(command("promote"));
+    east.write("renamed", "east");
+    west.order(command("reverse", east));
+    west.awaitCopied();
+    assertThat(west.read("renamed")).hasSize(4).isEqualTo(east.read("renamed"));
+  }
+
+  @Test
+  void aReverseLeavesATopicThatWasRenamedAfterTheFailover() {
+    start();
+    mirror();
+    west.cutFrom(east);
+    east.write("a", "only east");
+    west.order(command("failover"));
+    simulation.network().healAll();
+    renameInTheEast();
+    assertThatThrownBy(() -> east.order(command("reverse", west)))
+        .hasMessageContaining("has taken over no topic");
+    assertThat(east.read("renamed")).containsExactly("0=x", "1=y", "2=only east");
+    assertThat(east.cluster.image().mirrors().topics()).isEmpty();
+  }
+
+  private void renameInTheEast() {
+    east.run(
+        client -> {
+          client.admin().topics().delete("a");
+          client.admin().topics().undelete("a", "renamed");
+        });
+  }
+
   /// It then skips more offsets than one batch or one segment can cover.
   @Test
   void aPartitionThatStaysEmptyThroughSeveralFailoversWorks() {

@@ -7,6 +7,7 @@ import io.millrace.host.Deadline;
 import io.millrace.host.Net;
 import io.millrace.listeners.request.Notices;
 import io.millrace.mirror.remote.Brokers;
+import io.millrace.mirror.remote.Source;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.protocol.ByTopic;
 import io.millrace.protocol.Uuid;
@@ -106,9 +107,14 @@ final class Lanes {
           connection
               .versions(deadline)
               .newest(ApiKey.PRODUCE, FIRST_VERSION_WITH_IDS - (hasIds ? 0 : 1));
+      Source source = services.sources().of(target.mirror);
       error = ErrorCode.REQUEST_TIMED_OUT; // From here on, the batches may have been stored.
-      PendingResponse pending = connection.send(ApiKey.PRODUCE, version, request(items), deadline);
-      services.host().tasks().start("forwarded produce", () -> receive(target, pending, items));
+      PendingResponse pending =
+          connection.send(ApiKey.PRODUCE, version, source.translate(request(items)), deadline);
+      services
+          .host()
+          .tasks()
+          .start("forwarded produce", () -> receive(target, source, pending, items));
     } catch (IOException | RuntimeException e) {
       fail(target, items, error, e);
       finish(items);
@@ -135,10 +141,11 @@ final class Lanes {
         .build();
   }
 
-  private void receive(Target target, PendingResponse pending, List<Item> items) {
+  private void receive(Target target, Source source, PendingResponse pending, List<Item> items) {
     try {
       Map<PartitionKey, PartitionProduceResponse> answers = new HashMap<>();
-      for (TopicProduceResponse topic : ((ProduceResponse) pending.await()).responses()) {
+      for (TopicProduceResponse topic :
+          ((ProduceResponse) source.translate(pending.await())).responses()) {
         topic
             .partitionResponses()
             .forEach(

@@ -8,6 +8,7 @@ import io.millrace.host.StopSignal;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.mirror.remote.LogQueries;
+import io.millrace.mirror.remote.Source;
 import io.millrace.mirror.state.MirrorServices;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
@@ -166,10 +167,9 @@ final class SourceFetcher {
             ? session.request(round.asked, version, waitMs)
             : session.update(round.asked, round.leftOut, waitMs);
     long askedNanos = clock.nanos();
-    settle(
-        (FetchResponse) open.call(ApiKey.FETCH, session.version(), request, deadline),
-        round,
-        askedNanos);
+    Source source = services.sources().of(mirror);
+    var response = open.call(ApiKey.FETCH, session.version(), source.translate(request), deadline);
+    settle((FetchResponse) source.translate(response), round, askedNanos);
   }
 
   private void settle(FetchResponse response, Round round, long askedNanos)

@@ -242,7 +242,8 @@ record Setup(Operation operation) {
   }
 
   private Source open(MirrorRecord mirror) throws IOException {
-    return new Source(operation.services.broker().node(), mirror);
+    return new Source(
+        operation.services.broker().node(), operation.services.broker().metadata(), mirror);
   }
 
   private MirrorRecord identified(MirrorRecord mirror, Source source) throws IOException {

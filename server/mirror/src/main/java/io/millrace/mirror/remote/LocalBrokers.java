@@ -1,7 +1,10 @@
 package io.millrace.mirror.remote;
 
 import io.millrace.broker.BrokerServices;
+import io.millrace.broker.api.AliasTranslation;
+import io.millrace.host.Deadline;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.alias.TopicAliases;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.MetadataResponse;
@@ -52,9 +55,13 @@ public final class LocalBrokers implements Brokers {
   @Override
   public ApiMessage send(int id, ApiKey api, short version, ApiMessage request)
       throws IOException, InterruptedException {
-    return broker
-        .brokers()
-        .send(id, api, version, request, broker.node().host().clock().deadlineIn(TIMEOUT));
+    // The mirror works with stored ids, but is served like a client.
+    TopicAliases aliases =
+        AliasTranslation.covers(api)
+            ? broker.metadata().committed().topics().aliases()
+            : TopicAliases.NONE;
+    Deadline deadline = broker.node().host().clock().deadlineIn(TIMEOUT);
+    return aliases.swap(broker.brokers().send(id, api, version, aliases.swap(request), deadline));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.millrace.connection.VersionedRequest;
 import io.millrace.host.Clock;
 import io.millrace.host.Deadline;
 import io.millrace.host.Net;
+import io.millrace.metadata.CommittedMetadata;
 import io.millrace.metadata.record.MirrorRecord;
 import io.millrace.protocol.ApiMessage;
 import io.millrace.protocol.message.ApiKey;
@@ -35,13 +36,15 @@ public final class Source implements Brokers, Closeable {
       MetadataRequest.builder().topics(List.of()).build();
 
   private final MirrorRecord mirror;
+  private final CommittedMetadata metadata;
   private final Clock clock;
   private final List<Net.Endpoint> bootstrap;
   private final ConnectionPool pool;
   private volatile @Nullable ClusterView view;
   private volatile Deadline staleAt = Deadline.NEVER;
 
-  public Source(Node node, MirrorRecord mirror) throws IOException {
+  public Source(Node node, CommittedMetadata metadata, MirrorRecord mirror) throws IOException {
+    this.metadata = metadata;
     this.mirror = mirror;
     this.clock = node.host().clock();
     try {
@@ -105,16 +108,22 @@ public final class Source implements Brokers, Closeable {
   }
 
   private MetadataResponse identified(ApiMessage response) throws IOException {
-    MetadataResponse metadata = (MetadataResponse) response;
-    if (!mirror.clusterId().isEmpty() && !mirror.clusterId().equals(metadata.clusterId())) {
+    MetadataResponse found = (MetadataResponse) response;
+    if (!mirror.clusterId().isEmpty() && !mirror.clusterId().equals(found.clusterId())) {
       throw new IOException(
           "this is cluster %s, not %s. If the source has a new address, run 'millrace mirror add' again with it. Another cluster needs a mirror of another name"
-              .formatted(metadata.clusterId(), mirror.clusterId()));
+              .formatted(found.clusterId(), mirror.clusterId()));
     }
-    return metadata;
+    return found;
   }
 
-  /// Opens a connection for the caller.
+  /// Exchanges the topic ids of a request or response. A source that has copied a renamed topic
+  /// from here knows it by its alias.
+  public ApiMessage translate(ApiMessage message) {
+    return metadata.committed().topics().aliases().swap(message);
+  }
+
+  /// Opens a connection for the caller, which has to [#translate] the messages.
   ///
   /// @param isForFetches whether each response is valid only until the next request
   public ApiConnection connect(int broker, boolean isForFetches) throws IOException {
@@ -167,7 +176,7 @@ public final class Source implements Brokers, Closeable {
       throws IOException {
     boolean wasConnected = pool.isConnectedTo(address);
     try {
-      return pool.call(address, api, version, request, deadline);
+      return translate(pool.call(address, api, version, translate(request), deadline));
     } catch (IOException e) {
       if (!wasConnected || clock.isPast(deadline)) {
         throw e;
@@ -176,7 +185,7 @@ public final class Source implements Brokers, Closeable {
       LOG.info(
           "Mirror '{}' retries {} on a new connection: {}", mirror.name(), api, e.getMessage());
       try (ApiConnection fresh = connect(address, false)) {
-        return fresh.call(api, version, request, deadline);
+        return translate(fresh.call(api, version, translate(request), deadline));
       }
     }
   }

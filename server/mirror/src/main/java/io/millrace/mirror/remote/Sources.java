@@ -38,7 +38,7 @@ public final class Sources implements Closeable {
       }
       Source source = open.get(name);
       if (source == null) {
-        source = new Source(node, mirror);
+        source = new Source(node, metadata, mirror);
         open.put(name, source);
       }
       return source;

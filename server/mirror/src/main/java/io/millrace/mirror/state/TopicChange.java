@@ -66,6 +66,12 @@ public final class TopicChange {
       return Optional.of(
           "this cluster has a topic with its id. If the source has taken it over from here, run 'millrace mirror reverse'");
     }
+    Uuid renamed = image.topics().aliases().resolve(id);
+    if (!renamed.equals(id)) {
+      return Optional.of(
+          "this cluster has undeleted it as '%s'. Purge that topic, or exclude this one"
+              .formatted(image.topics().findKept(renamed).orElseThrow().name()));
+    }
     if (image.topics().isKept(id)) {
       return Optional.of("it is among the deleted topics here. Undelete, purge or exclude it");
     }
