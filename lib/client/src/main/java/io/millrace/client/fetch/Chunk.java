@@ -1,6 +1,5 @@
 package io.millrace.client.fetch;
 
-import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.FetchResponse.AbortedTransaction;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,25 +16,7 @@ public record Chunk(
     List<AbortedTransaction> aborted,
     long from,
     long next,
-    @Nullable String damage,
-    Source source) {
-  /// The topic that the batches were fetched from. The feed may have moved on to its successor.
-  ///
-  /// @param clusterId null if unknown
-  /// @param topicId zero if unknown
-  public record Source(@Nullable String clusterId, Uuid topicId) {}
-
-  /// Creates a chunk of an unknown source.
-  public Chunk(
-      PartitionFeed feed,
-      ByteBuffer bytes,
-      List<AbortedTransaction> aborted,
-      long from,
-      long next,
-      @Nullable String damage) {
-    this(feed, bytes, aborted, from, next, damage, new Source(null, Uuid.ZERO));
-  }
-
+    @Nullable String damage) {
   /// Returns an empty chunk for records that were deleted before they were read.
   public static Chunk gap(PartitionFeed feed, long from, long next) {
     return new Chunk(feed, ByteBuffer.allocate(0), List.of(), from, next, null);

@@ -51,9 +51,8 @@ public final class ChunkReader implements AutoCloseable {
 
   ChunkReader(Chunk chunk) {
     this.partition = chunk.feed().partition();
-    this.marking =
-        FetchedHeaders.marking(
-            chunk.source().clusterId(), partition.topic(), chunk.source().topicId());
+    FetchedAborts source = FetchedAborts.of(chunk);
+    this.marking = FetchedHeaders.marking(source.clusterId, partition.topic(), source.topicId);
     this.from = chunk.from();
     this.next = chunk.next();
     this.damage = chunk.damage();

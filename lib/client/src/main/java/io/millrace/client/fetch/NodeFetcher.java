@@ -322,11 +322,13 @@ final class NodeFetcher implements Closeable {
         new Chunk(
             feed,
             intact.bytes(),
-            aborted == null ? List.of() : aborted,
+            new FetchedAborts(
+                aborted == null ? List.of() : aborted,
+                cluster.metadata().view().clusterId(),
+                from.topic()),
             from.position(),
             intact.next(),
-            null,
-            new Chunk.Source(cluster.metadata().view().clusterId(), from.topic())),
+            null),
         epoch(feed, intact.epoch()));
   }
 

@@ -96,13 +96,7 @@ final class AssignedPartition implements Sink, PartitionWork.Group, TransactionW
     }
     ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
     return new Chunk(
-        chunk.feed(),
-        copy,
-        chunk.aborted(),
-        chunk.from(),
-        chunk.next(),
-        chunk.damage(),
-        chunk.source());
+        chunk.feed(), copy, chunk.aborted(), chunk.from(), chunk.next(), chunk.damage());
   }
 
   @Override
