@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,8 +35,11 @@ final class LayoutTest {
   private static final Pattern UNUSUAL_TAG =
       Pattern.compile(" *@(Tag\\([^\"]|[a-z.]+\\.Tags?\\().*");
   private static final Pattern SUPERCLASS = Pattern.compile("\\bextends (?:\\w+\\.)*(\\w+Test)\\b");
+  private static final Pattern SUPERTYPE =
+      Pattern.compile("(?:\\bextends|\\bimplements|,) (?:\\w+\\.)*(\\w+)");
   private static final Pattern TEST_METHOD =
       Pattern.compile(" +@([a-z.]+\\.)?(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b.*");
+  private static final Pattern VOID_METHOD = Pattern.compile("\\bvoid (\\w+)\\(");
   private static final Pattern ARGUMENTS = Pattern.compile("(?m)^ +@\\w+Source\\b");
   private static final Pattern TYPE =
       Pattern.compile(" *([a-z]+ )*(class|record|interface) (\\w+).*");
@@ -65,6 +70,15 @@ final class LayoutTest {
         root,
         "cli/src/test/java/d/DeepTest.java",
         "class DeepTest {\n  static class In {\n    class Deep {\n      @Test");
+    write(
+        root,
+        "cli/src/test/java/d/HeirTest.java",
+        "class HeirTest {\n  abstract static class Base {\n    @Test\n  static class In extends Base {");
+    write(root, "cli/src/test/java/d/Heir.java", "class Heir\n    extends SomeTests {}");
+    write(
+        root,
+        "cli/src/test/java/d/HidingTest.java",
+        "class HidingTest {\n  @Test\n  void a() {}\n\n    @Override\n    void a() {}");
     write(root, "cli/src/test/java/d/TwoTest.java", "class TwoTest {}\nclass OtherTest {\n  @Test");
     write(
         root,
@@ -88,6 +102,9 @@ final class LayoutTest {
             each -> assertThat(each).startsWith("SomeTests has a test that never runs"),
             each -> assertThat(each).startsWith("OneTest has a test that never runs"),
             each -> assertThat(each).startsWith("DeepTest has a test that never runs"),
+            each -> assertThat(each).startsWith("HeirTest has a test that never runs"),
+            each -> assertThat(each).startsWith("Heir has a test that never runs"),
+            each -> assertThat(each).startsWith("HidingTest overrides the test a"),
             each -> assertThat(each).startsWith("TwoTest has a test that never runs"),
             each -> assertThat(each).startsWith("ArgsTest has arguments for no test"),
             each -> assertThat(each).startsWith("MixTest has a test that never runs"),
@@ -110,13 +127,19 @@ final class LayoutTest {
     List<String> violations = new ArrayList<>();
     Map<String, String> features = featuresByPackage(sources);
     Map<String, Integer> sizes = new TreeMap<>();
+    List<String> parents =
+        sources.stream()
+            .filter(each -> each.isTest && typesWithTests(each).contains(each.name))
+            .map(Source::name)
+            .toList();
     for (Source source : sources) {
       if (source.isTest) {
         sizes.merge(source.packageName + " in " + source.module, 1, Integer::sum);
         checkTags(source, violations);
         checkInheritedTags(source, sources, violations);
-        checkTestClasses(source, sources, violations);
+        checkTestClasses(source, sources, parents, violations);
         checkArguments(source, violations);
+        checkOverrides(source, sources, parents, violations);
       } else if (!USERS_OF_FEATURES.contains(source.module)) {
         checkImports(source, features, violations);
       }
@@ -187,12 +210,50 @@ final class LayoutTest {
     }
   }
 
+  /// JUnit runs neither a test that is overridden without its annotation, nor the override.
+  private static void checkOverrides(
+      Source source, List<Source> all, List<String> parents, List<String> violations) {
+    List<String> overrides = methods(source, false);
+    if (overrides.isEmpty()) {
+      return;
+    }
+    List<String> supertypes =
+        SUPERTYPE.matcher(source.text).results().map(each -> each.group(1)).toList();
+    all.stream()
+        .filter(
+            each ->
+                each.equals(source)
+                    || (supertypes.contains(each.name) && parents.contains(each.name)))
+        .flatMap(each -> methods(each, true).stream())
+        .filter(overrides::contains)
+        .map(
+            name -> "%s overrides the test %s. Repeat its annotation.".formatted(source.name, name))
+        .forEach(violations::add);
+  }
+
+  /// The names of the tests, or of the overrides that are none.
+  private static List<String> methods(Source source, boolean areTests) {
+    return Stream.of(source.text.split("\n\n", -1))
+        .filter(member -> member.lines().anyMatch(TEST_METHOD.asMatchPredicate()) == areTests)
+        .filter(member -> areTests || member.contains("@Override"))
+        .flatMap(member -> VOID_METHOD.matcher(member).results().limit(1))
+        .map(method -> method.group(1))
+        .toList();
+  }
+
   /// Finds tests in classes that nothing runs. The formatter's indentation shows a method's class.
-  private static void checkTestClasses(Source source, List<Source> all, List<String> violations) {
+  ///
+  /// @param parents the top-level types that have tests
+  private static void checkTestClasses(
+      Source source, List<Source> all, List<String> parents, List<String> violations) {
+    Set<String> withTests = typesWithTests(source);
+    withTests.addAll(parents);
+    String unwrapped = source.text.replaceAll("\n +(extends|implements) ", " $1 ");
     Map<Integer, Boolean> runsByIndent = new TreeMap<>();
-    for (String line : source.text.lines().toList()) {
+    for (String line : unwrapped.lines().toList()) {
       int indent = line.length() - line.stripLeading().length();
       Matcher type = TYPE.matcher(line);
+      boolean isLost;
       if (type.matches()) {
         boolean isFound =
             indent == 0
@@ -205,13 +266,40 @@ final class LayoutTest {
             isInterface || line.contains("abstract ")
                 ? all.stream().anyMatch(each -> each.text.contains(heir))
                 : isFound);
-      } else if (TEST_METHOD.matcher(line).matches()
-          && !runsByIndent.getOrDefault(indent - 2, true)) {
+        boolean isHeir =
+            SUPERTYPE
+                .matcher(line.replaceFirst("\\(.*\\)", ""))
+                .results()
+                .anyMatch(each -> withTests.contains(each.group(1)));
+        if (isHeir) {
+          withTests.add(type.group(3));
+        }
+        isLost = isHeir && !runsByIndent.get(indent);
+      } else {
+        isLost =
+            TEST_METHOD.matcher(line).matches() && !runsByIndent.getOrDefault(indent - 2, true);
+      }
+      if (isLost) {
         violations.add(
             "%s has a test that never runs. Put it into the class of a file *Test.java, or into a @Nested class."
                 .formatted(source.name));
       }
     }
+  }
+
+  private static Set<String> typesWithTests(Source source) {
+    Set<String> found = new TreeSet<>();
+    Map<Integer, String> typesByIndent = new TreeMap<>();
+    for (String line : source.text.lines().toList()) {
+      int indent = line.length() - line.stripLeading().length();
+      Matcher type = TYPE.matcher(line);
+      if (type.matches()) {
+        typesByIndent.put(indent, type.group(3));
+      } else if (TEST_METHOD.matcher(line).matches() && typesByIndent.containsKey(indent - 2)) {
+        found.add(typesByIndent.get(indent - 2));
+      }
+    }
+    return found;
   }
 
   private static Map<String, String> featuresByPackage(List<Source> sources) {
