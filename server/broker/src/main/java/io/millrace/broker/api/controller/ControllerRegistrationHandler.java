@@ -11,18 +11,28 @@ import io.millrace.metadata.controller.ControllerRuntime;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.node.RegisterController;
 import io.millrace.protocol.ApiMessage;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ControllerRegistrationRequest;
 import io.millrace.protocol.message.ControllerRegistrationResponse;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Registers a controller with its addresses and the features that it supports (KIP-919).
 public final class ControllerRegistrationHandler
     implements ApiHandler<ControllerRegistrationRequest> {
+  private static final Logger LOG = LoggerFactory.getLogger(ControllerRegistrationHandler.class);
+
   private final ControllerReply replies;
+
+  /// The process of each controller that was last warned of. It tries again every second.
+  private final Map<Integer, Uuid> refused = new ConcurrentHashMap<>();
 
   public ControllerRegistrationHandler(ControllerRuntime controller, Clock clock) {
     this.replies = new ControllerReply(controller, clock);
@@ -60,8 +70,16 @@ public final class ControllerRegistrationHandler
                 .toList(),
             Collections.unmodifiableSortedMap(features)),
         ControllerReply.DEFAULT_TIMEOUT_MS,
-        ControllerRegistrationHandler::response,
+        outcome -> decided(request, outcome),
         ControllerRegistrationHandler::response);
+  }
+
+  private ApiMessage decided(ControllerRegistrationRequest request, Outcome outcome) {
+    Uuid process = request.incarnationId();
+    if (!outcome.isDone() && !process.equals(refused.put(request.controllerId(), process))) {
+      LOG.warn("Controller {} is not registered: {}", request.controllerId(), outcome.message());
+    }
+    return response(outcome);
   }
 
   private static ApiMessage response(Outcome outcome) {
