@@ -31,6 +31,7 @@ import io.millrace.metadata.record.RemoveDelegationTokenRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
 import io.millrace.metadata.record.RemoveUserScramCredentialRecord;
 import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.record.TopicAliasRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.record.UnfenceBrokerRecord;
 import io.millrace.metadata.record.UnregisterBrokerRecord;
@@ -202,6 +203,7 @@ public record ImageDelta(
         case MirroredTopicRecord topic ->
             topics = topics.withMirrors(topics.mirrors().apply(topic));
         case TableRecord table -> topics = topics.apply(table);
+        case TopicAliasRecord alias -> topics = topics.apply(alias);
         case NoOpRecord other -> topics = topics.apply(other);
         case AbortTransactionRecord _,
             BeginTransactionRecord _,

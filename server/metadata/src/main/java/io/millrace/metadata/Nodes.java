@@ -165,7 +165,8 @@ public record Nodes(
   }
 
   /// Returns a node other than `self` that has registered without a feature, if there is one. An
-  /// imported broker has no features until it starts.
+  /// imported broker has no features until it starts. A former controller keeps its registration,
+  /// so for a node that is a broker now, the broker's counts.
   public Optional<Integer> firstWithout(String feature, int self) {
     for (Broker broker : brokers.values()) {
       if (broker.id() != self && lacks(broker.features(), feature)) {
@@ -173,7 +174,9 @@ public record Nodes(
       }
     }
     for (RegisteredController controller : controllers.values()) {
-      if (controller.id() != self && lacks(controller.features(), feature)) {
+      @Nullable Broker broker = brokers.get(controller.id());
+      boolean isUpgraded = broker != null && broker.features().containsKey(feature);
+      if (controller.id() != self && !isUpgraded && lacks(controller.features(), feature)) {
         return Optional.of(controller.id());
       }
     }

@@ -4,11 +4,13 @@ import io.millrace.metadata.alias.TopicAliases;
 import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.ClearElrRecord;
 import io.millrace.metadata.record.MetadataRecord;
+import io.millrace.metadata.record.MirroredTopicRecord;
 import io.millrace.metadata.record.NoOpRecord;
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
 import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.record.TopicAliasRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.table.Tables;
 import io.millrace.protocol.Uuid;
@@ -82,6 +84,15 @@ public record Topics(
     return namesById.containsKey(id) || trash.topics().containsKey(id);
   }
 
+  /// The first leader epoch of a topic under its present name, here or at the source of its mirror;
+  /// 0 if it has had no other. Producers count their batches by name.
+  public int renamedEpoch(Uuid id) {
+    MirroredTopicRecord mirrored = mirrors.topics().get(id);
+    return Math.max(
+        aliases.find(id).map(TopicAliasRecord::leaderEpoch).orElse(0),
+        mirrored == null ? 0 : mirrored.renamedEpoch());
+  }
+
   /// The existing topic whose name would collide with this one in metrics.
   public Optional<String> findCollision(String name) {
     return Optional.ofNullable(namesInMetrics.get(TopicNames.inMetrics(name)))
@@ -152,8 +163,12 @@ public record Topics(
             trash.apply(record),
             mirrors,
             tables,
-            aliases.apply(record))
+            aliases)
         .forgetting(record.purgedTopic());
+  }
+
+  Topics apply(TopicAliasRecord record) {
+    return withAliases(aliases.apply(record));
   }
 
   /// Drops what belongs to a topic, if that is gone for good. One request may delete thousands of
@@ -191,15 +206,10 @@ public record Topics(
   }
 
   /// Empties the trash if a node has registered that does not know it. That node deletes logs, and
-  /// leaves the trash out of its snapshots. The same holds for aliases: all brokers must tell
-  /// clients the same ids.
+  /// leaves the trash out of its snapshots.
   Topics supportedBy(Nodes nodes) {
-    TopicAliases known =
-        aliases.isEmpty() || nodes.firstWithout(TopicAliases.FEATURE, -1).isEmpty()
-            ? aliases
-            : aliases.withdrawn();
     return trash.isEmpty() || nodes.firstWithout(Trash.FEATURE, -1).isEmpty()
-        ? (known.equals(aliases) ? this : withAliases(known))
+        ? this
         : new Topics(
                 byName,
                 namesById,
@@ -208,7 +218,7 @@ public record Topics(
                 Trash.EMPTY,
                 mirrors,
                 tables,
-                known)
+                aliases)
             .withoutGoneMirrors();
   }
 
@@ -267,7 +277,7 @@ public record Topics(
           .partitions()
           .forEach((index, partition) -> records.add(partition.toRecord(topic.id(), index)));
     }
-    records.addAll(aliases.toRecords());
+    records.addAll(aliases.records().values());
     records.addAll(mirrors.toRecords());
     records.addAll(tables.byId().values());
     return records;

@@ -8,19 +8,12 @@ import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.listeners.route.Route;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImageListener;
-import io.millrace.metadata.Topic;
-import io.millrace.metadata.Topics;
-import io.millrace.protocol.Uuid;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The deleted topics that can be undeleted.
 final class TrashPart implements Part {
-  private static final Logger LOG = LoggerFactory.getLogger(TrashPart.class);
-
   private final TrashUpkeep upkeep;
   private final ImageListener registration;
   private final DeletedTopicMarkers markers;
@@ -64,19 +57,6 @@ final class TrashPart implements Part {
     markers.noteDeletions(delta);
     registration.onImage(delta);
     upkeep.onImage(delta);
-    warnOfWithdrawnAliases(delta);
-  }
-
-  private static void warnOfWithdrawnAliases(ImageDelta delta) {
-    Topics topics = delta.after().topics();
-    for (Uuid id : delta.newlyAliased()) {
-      if (topics.aliases().swap(id).equals(id)) {
-        LOG.warn(
-            "Topic '{}' has its first id {} again, because a node of an earlier version has joined. Restart the clients that have used its former name, or they may reach it",
-            topics.findKept(id).map(Topic::name).orElse(""),
-            id);
-      }
-    }
   }
 
   @Override

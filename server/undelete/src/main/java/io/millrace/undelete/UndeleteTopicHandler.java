@@ -78,6 +78,14 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
     if (deleted == null) {
       return TrashRules.notInTrash(request.name(), request.topicId());
     }
+    // The controller may itself run an earlier version, which would rename without an alias.
+    Optional<Integer> earlier = image.nodes().firstWithout(TopicAliases.FEATURE, -1);
+    if (earlier.isPresent() && !request.newName().equals(deleted.name())) {
+      return Outcome.failed(
+          ErrorCode.POLICY_VIOLATION,
+          "Node %d runs an earlier version, which would let clients of '%s' reach the renamed topic. Upgrade or remove that node first, or undelete the topic under its own name"
+              .formatted(earlier.get(), deleted.name()));
+    }
     List<AlterTrashRequest.ReportingBroker> reports = new ArrayList<>();
     for (Broker broker : image.brokers().values()) {
       if (broker.isActive()

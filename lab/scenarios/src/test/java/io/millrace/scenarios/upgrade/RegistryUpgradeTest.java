@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.fixture.BrokerClient;
 import io.millrace.broker.fixture.InProcessBroker;
 import io.millrace.client.Client;
+import io.millrace.client.admin.NewTopic;
 import io.millrace.host.Net;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
@@ -13,6 +14,7 @@ import io.millrace.protocol.message.ApiVersionsRequest;
 import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.BrokerRegistrationRequest;
 import io.millrace.protocol.message.BrokerRegistrationResponse;
+import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.SchemaRegistryRequest;
 import io.millrace.protocol.message.SchemaRegistryResponse;
 import java.io.IOException;
@@ -43,10 +45,7 @@ final class RegistryUpgradeTest {
             Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.endpoint().port()))) {
       BrokerRegistrationRequest older =
           olderBroker(client, admin.describeCluster().clusterId().get(), broker.endpoint());
-      BrokerClient.check(
-          controller
-              .call(BrokerRegistrationResponse.class, ApiKey.BROKER_REGISTRATION, 4, older)
-              .errorCode());
+      assertThat(join(controller, older)).isEqualTo(ErrorCode.NONE);
 
       assertThat(register(client)).startsWith("503").contains("node 2 runs an older version");
 
@@ -61,6 +60,35 @@ final class RegistryUpgradeTest {
       }
       assertThat(register(client)).startsWith("200").contains("\"id\":1");
     }
+  }
+
+  @Test
+  void anOlderBrokerIsRefusedBesideARenamedTopic() throws Exception {
+    List<String> settings = EarlierVersionTest.quorum("PLAINTEXT://127.0.0.1:0");
+    int controllerPort = Integer.parseInt(settings.getLast().replaceAll(".*:", ""));
+    try (InProcessBroker broker =
+            InProcessBroker.start(directory, settings.toArray(String[]::new));
+        BrokerClient client = broker.connect();
+        var controller =
+            new BrokerClient(broker.host(), new Net.Endpoint("127.0.0.1", controllerPort));
+        Client own = Client.connect("127.0.0.1:" + broker.endpoint().port());
+        Admin admin =
+            Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.endpoint().port()))) {
+      own.admin().topics().create(NewTopic.of("orders"));
+      own.admin().topics().delete("orders");
+      own.admin().topics().undelete("orders", "rescued");
+      BrokerRegistrationRequest older =
+          olderBroker(client, admin.describeCluster().clusterId().get(), broker.endpoint());
+      assertThat(join(controller, older)).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
+    }
+  }
+
+  private static ErrorCode join(BrokerClient controller, BrokerRegistrationRequest broker)
+      throws IOException {
+    return ErrorCode.forCode(
+        controller
+            .call(BrokerRegistrationResponse.class, ApiKey.BROKER_REGISTRATION, 4, broker)
+            .errorCode());
   }
 
   /// Registers with Kafka's features alone, which are those that `ApiVersions` lists.

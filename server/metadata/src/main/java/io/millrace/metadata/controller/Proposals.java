@@ -16,6 +16,7 @@ import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Decision;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.controller.decision.UrgentCommand;
+import io.millrace.metadata.controller.trash.TrashRules;
 import io.millrace.metadata.log.MetadataLog;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.message.ErrorCode;
@@ -175,7 +176,8 @@ final class Proposals {
         ClientRecords.unsupportingNode(records, image, self)
             .or(() -> SchemaSettings.unsupportingBroker(records, image))
             .or(() -> MaskSettings.unsupportingNode(records, image, self))
-            .or(() -> TableRules.unsupportingNode(records, image, self));
+            .or(() -> TableRules.unsupportingNode(records, image, self))
+            .or(() -> TrashRules.unsupportingNode(records, image, self));
     if (older.isPresent()) {
       throw new CommandFailedException(
           ErrorCode.UNSUPPORTED_VERSION,

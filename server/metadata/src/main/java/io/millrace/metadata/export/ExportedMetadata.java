@@ -29,6 +29,7 @@ import io.millrace.metadata.record.RegisterBrokerRecord;
 import io.millrace.metadata.record.RegisterControllerRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
 import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.record.TopicAliasRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.record.UnregisterBrokerRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
@@ -75,6 +76,7 @@ public final class ExportedMetadata {
           RegisterControllerRecord.class,
           RemoveTopicRecord.class,
           TableRecord.class,
+          TopicAliasRecord.class,
           TopicRecord.class,
           UnregisterBrokerRecord.class);
 

@@ -41,6 +41,7 @@ import io.millrace.metadata.record.RemoveDelegationTokenRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
 import io.millrace.metadata.record.RemoveUserScramCredentialRecord;
 import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.record.TopicAliasRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.record.UnfenceBrokerRecord;
 import io.millrace.metadata.record.UnregisterBrokerRecord;
@@ -172,6 +173,7 @@ public final class KafkaMetadata implements MetadataLog.Follower {
       // Kafka has no such records.
       case ArchiveRecord _, ArchiveWriterRecord _, PartitionArchiveRecord _, TableRecord _ -> {}
       case MirrorRecord _, MirrorProgressRecord _, MirroredTopicRecord _, MembershipRecord _ -> {}
+      case TopicAliasRecord _ -> {}
       case BeginTransactionRecord _, AbortTransactionRecord _, EndTransactionRecord _ ->
           throw new IllegalStateException("a transaction within another: " + record);
     }

@@ -10,12 +10,15 @@ import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.MaskSettings;
 import io.millrace.metadata.Topic;
+import io.millrace.metadata.alias.TopicAliases;
 import io.millrace.metadata.controller.access.AlterMemberships;
 import io.millrace.metadata.controller.access.CreateAcls;
 import io.millrace.metadata.controller.config.TableRules;
 import io.millrace.metadata.controller.decision.Command;
 import io.millrace.metadata.controller.decision.Outcome;
+import io.millrace.metadata.controller.node.RegisterBroker;
 import io.millrace.metadata.controller.node.RegisterController;
+import io.millrace.metadata.controller.trash.TrashRules;
 import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.mirror.Mirrors;
 import io.millrace.metadata.record.MetadataRecord;
@@ -83,6 +86,44 @@ final class OlderNodesTest {
                 .answer()
                 .message())
         .contains("without masked fields");
+  }
+
+  @Test
+  void anAliasWaitsForTheLastOlderNodeAndThenKeepsItOut() {
+    ClusterImage mixed =
+        Clusters.after(ClusterImage.EMPTY, entropy, node(1, TopicAliases.FEATURE), node(2));
+    ClusterImage upgraded = Clusters.after(mixed, entropy, node(2, TopicAliases.FEATURE));
+    Uuid id = new Uuid(1, 1);
+    List<MetadataRecord> records =
+        List.of(TopicAliases.recordToRenew(id, 1, entropy), Topic.empty("t", id).toRecord());
+
+    assertThat(TrashRules.unsupportingNode(records, mixed, 1)).contains(2);
+    assertThat(TrashRules.unsupportingNode(records, upgraded, 1)).isEmpty();
+    assertThat(
+            controller
+                .decide(Clusters.apply(upgraded, records), node(2), entropy)
+                .answer()
+                .message())
+        .contains("without renamed topics");
+  }
+
+  @Test
+  void aFormerControllerThatIsAnUpgradedBrokerIsNotOlder() {
+    ClusterImage before = Clusters.after(ClusterImage.EMPTY, entropy, node(2));
+    RegisterBroker plain = Clusters.broker(2, "");
+    RegisterBroker upgraded =
+        new RegisterBroker(
+            2,
+            plain.incarnationId(),
+            plain.endpoints(),
+            plain.rack(),
+            plain.logDirs(),
+            node(2, Mirrors.FEATURE).features(),
+            -1);
+
+    assertThat(before.nodes().firstWithout(Mirrors.FEATURE, -1)).contains(2);
+    assertThat(Clusters.after(before, entropy, upgraded).nodes().firstWithout(Mirrors.FEATURE, -1))
+        .isEmpty();
   }
 
   @Test

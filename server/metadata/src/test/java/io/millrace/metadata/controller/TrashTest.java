@@ -247,19 +247,6 @@ final class TrashTest {
     assertThat(aliases().isEmpty()).isTrue();
   }
 
-  @Test
-  void thereAreNoAliasesWhileAnEarlierVersionIsRegistered() {
-    Uuid id = createAndDelete("a", 1);
-    assertThat(undelete(id, "b", "1:1")).isEqualTo(Outcome.DONE);
-    TopicAliases before = aliases();
-    registerWithOnly(Trash.FEATURE);
-    assertThat(aliases().swap(id)).isEqualTo(id);
-    assertThat(before.renewedIn(aliases())).containsExactly(id);
-    id = createAndDelete("a", 1);
-    assertThat(undelete(id, "c", "1:1")).isEqualTo(Outcome.DONE);
-    assertThat(aliases().swap(id)).isEqualTo(id);
-  }
-
   private TopicAliases aliases() {
     return image.topics().aliases();
   }

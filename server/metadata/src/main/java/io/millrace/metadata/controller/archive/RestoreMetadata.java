@@ -19,6 +19,7 @@ import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.ProducerIdsRecord;
 import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.record.TopicAliasRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.protocol.Uuid;
@@ -110,6 +111,7 @@ public record RestoreMetadata(int brokerId, long brokerEpoch, List<MetadataRecor
         || change instanceof UserScramCredentialRecord
         || change instanceof AccessControlEntryRecord
         || change instanceof MembershipRecord
+        || change instanceof TopicAliasRecord
         || change instanceof ClientQuotaRecord) {
       records.add(change);
     } else if (!(change instanceof PartitionRecord)) {

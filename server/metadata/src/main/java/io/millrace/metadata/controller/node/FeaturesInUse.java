@@ -3,6 +3,7 @@ package io.millrace.metadata.controller.node;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureRange;
 import io.millrace.metadata.MaskSettings;
+import io.millrace.metadata.alias.TopicAliases;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.identity.Memberships;
 import io.millrace.metadata.mirror.Mirrors;
@@ -30,6 +31,9 @@ final class FeaturesInUse {
     }
     if (!supported.containsKey(MaskSettings.FEATURE) && MaskSettings.isInUse(image)) {
       return refusal(node, "masked fields");
+    }
+    if (!supported.containsKey(TopicAliases.FEATURE) && !image.topics().aliases().isEmpty()) {
+      return refusal(node, "renamed topics");
     }
     // Older versions could store ACLs for groups. Their nodes may restart until they are upgraded.
     boolean isUpgraded = image.nodes().firstWithout(Memberships.FEATURE, -1).isEmpty();

@@ -132,8 +132,7 @@ public record CreatePartitions(List<MorePartitions> topics, boolean validateOnly
       int firstEpoch =
           image.topics().trash().deletionsOf(topic.id()).stream()
               .mapToInt(each -> each.key().returnEpoch())
-              .max()
-              .orElse(0);
+              .reduce(image.topics().renamedEpoch(topic.id()), Math::max);
       for (int i = 0; outcome.isDone() && i < more; i++) {
         Partition partition =
             Assignments.newPartition(situation, List.copyOf(replicas.get(i)), directories)

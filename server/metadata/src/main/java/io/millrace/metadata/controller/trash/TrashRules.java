@@ -4,12 +4,14 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.TopicNames;
 import io.millrace.metadata.Trash;
+import io.millrace.metadata.alias.TopicAliases;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
 import io.millrace.metadata.controller.decision.Outcome;
 import io.millrace.metadata.controller.decision.Situation;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.RemoveTopicRecord;
+import io.millrace.metadata.record.TopicAliasRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import java.util.ArrayList;
@@ -65,6 +67,16 @@ public final class TrashRules {
             .nodes()
             .firstWithout(Trash.FEATURE, self)
             .map("node %d runs an earlier version, which keeps no deleted topics"::formatted);
+  }
+
+  /// Returns a node that could not read an alias among `records`, if there is one.
+  ///
+  /// @param self the active controller, which knows aliases
+  public static Optional<Integer> unsupportingNode(
+      List<MetadataRecord> records, ClusterImage image, int self) {
+    return records.stream().anyMatch(TopicAliasRecord.class::isInstance)
+        ? image.nodes().firstWithout(TopicAliases.FEATURE, self)
+        : Optional.empty();
   }
 
   /// The outcome for a topic that is not in the trash.

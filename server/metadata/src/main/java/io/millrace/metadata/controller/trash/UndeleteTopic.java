@@ -102,9 +102,8 @@ public record UndeleteTopic(
       partitions.put(each.getKey(), returned(before, isr, found, situation.nowMs()));
     }
     List<MetadataRecord> records = new ArrayList<>();
-    if (!name.equals(deleted.name())
-        && image.nodes().firstWithout(TopicAliases.FEATURE, -1).isEmpty()) {
-      records.add(TopicAliases.recordToRenew(id, situation.entropy()));
+    if (!name.equals(deleted.name())) {
+      records.add(TopicAliases.recordToRenew(id, returnEpoch, situation.entropy()));
     }
     records.addAll(deleted.recordsToCreate(name, partitions));
     withoutProgress(image, deleted).ifPresent(records::add);
