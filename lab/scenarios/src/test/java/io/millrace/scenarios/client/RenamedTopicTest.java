@@ -11,7 +11,10 @@ import io.millrace.client.Subscription;
 import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.error.ClientException;
+import io.millrace.host.Net;
 import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.message.ApiVersionsResponse;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ProduceRequest;
 import io.millrace.protocol.message.ProduceResponse;
@@ -61,6 +64,46 @@ class RenamedTopicTest {
             }
           });
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void duringAnUpgradeARenameGoesToAnUpgradedBroker(int upgraded) {
+    try (ClusterFixture scenario = cluster(3)) {
+      Net.Endpoint address = scenario.cluster.addresses().get(upgraded);
+      List<Net.Endpoint> asked = new ArrayList<>();
+      Tap earlierBrokers =
+          exchange -> {
+            if (exchange.api() == ApiKey.UNDELETE_TOPIC) {
+              asked.add(exchange.node());
+            } else if (exchange.api() == ApiKey.API_VERSIONS && !exchange.node().equals(address)) {
+              exchange.changeAnswer(ApiVersionsResponse.class, RenamedTopicTest::withoutNewIds);
+            }
+          };
+      scenario.create("a", 1, 3, Map.of());
+      scenario.run(
+          () -> {
+            try (Client client = scenario.connect(earlierBrokers)) {
+              client.admin().topics().delete("a");
+              scenario.await("the metadata", scenario.cluster::isKnownEverywhere);
+              client.admin().topics().undelete("a", "b");
+            }
+          });
+      assertThat(asked).containsOnly(address);
+    }
+  }
+
+  private static ApiVersionsResponse withoutNewIds(ApiVersionsResponse response) {
+    return response.toBuilder()
+        .apiKeys(
+            response.apiKeys().stream()
+                .map(
+                    each ->
+                        each.apiKey() == ApiKey.UNDELETE_TOPIC.id()
+                            ? each.toBuilder().maxVersion((short) 0).build()
+                            : each)
+                .toList())
+        .build();
   }
 
   @Test

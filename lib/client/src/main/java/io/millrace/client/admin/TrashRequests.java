@@ -1,7 +1,9 @@
 package io.millrace.client.admin;
 
 import io.millrace.client.cluster.Cluster;
+import io.millrace.client.cluster.Node;
 import io.millrace.client.error.ClientException;
+import io.millrace.connection.SupportedVersions;
 import io.millrace.connection.VersionedRequest;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
@@ -12,9 +14,12 @@ import io.millrace.protocol.message.PurgeTopicRequest;
 import io.millrace.protocol.message.PurgeTopicResponse;
 import io.millrace.protocol.message.UndeleteTopicRequest;
 import io.millrace.protocol.message.UndeleteTopicResponse;
+import java.io.IOException;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 record TrashRequests(Cluster cluster) {
   private static final String UNSUPPORTED =
       "the cluster runs Kafka or an earlier version of Millrace, and keeps no deleted topics";
+
+  /// The version of UndeleteTopic since which a renamed topic gets a new id.
+  private static final int NEW_IDS = 1;
 
   /// Whether the cluster keeps deleted topics. Kafka and earlier versions do not.
   boolean isSupported() {
@@ -104,14 +112,33 @@ record TrashRequests(Cluster cluster) {
     String what = "undeleting topic '" + topic.name() + "'";
     UndeleteTopicRequest request =
         UndeleteTopicRequest.builder().name(topic.name()).topicId(topic.id()).newName(name).build();
+    VersionedRequest versioned = VersionedRequest.of(ApiKey.UNDELETE_TOPIC, NEW_IDS, request);
+    Function<UndeleteTopicResponse, ErrorCode> error = each -> ErrorCode.forCode(each.errorCode());
+    Optional<Node> broker = name.equals(topic.name()) ? Optional.empty() : brokerForRename();
     UndeleteTopicResponse response =
-        cluster.atAny(
-            what,
-            VersionedRequest.of(ApiKey.UNDELETE_TOPIC, 0, request),
-            UndeleteTopicResponse.class,
-            answer -> ErrorCode.forCode(answer.errorCode()));
+        broker.isPresent()
+            ? cluster.at(broker.get().id(), what, versioned, UndeleteTopicResponse.class, error)
+            : cluster.atAny(what, versioned, UndeleteTopicResponse.class, error);
     ClientException.Refused.ensureDone(what, response.errorCode(), response.errorMessage());
     cluster.metadata().noteCreated(name, topic.id());
+  }
+
+  /// Returns an upgraded broker if only some are. That one refuses a rename during the upgrade; an
+  /// earlier one would leave the topic its id, by which clients of the former name can reach it.
+  private Optional<Node> brokerForRename() {
+    Collection<Node> brokers = cluster.nodes();
+    List<Node> upgraded = brokers.stream().filter(this::givesNewIds).toList();
+    return upgraded.size() == brokers.size() ? Optional.empty() : upgraded.stream().findFirst();
+  }
+
+  private boolean givesNewIds(Node broker) {
+    try {
+      SupportedVersions versions =
+          cluster.pool().versions(broker.endpoint(), cluster.requestDeadline());
+      return versions.newest(ApiKey.UNDELETE_TOPIC, NEW_IDS) == NEW_IDS;
+    } catch (IOException e) {
+      return false; // It could not take the request either.
+    }
   }
 
   /// Purges a topic that was seen. If it is gone by now, that is as good.
