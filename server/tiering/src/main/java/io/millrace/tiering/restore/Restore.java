@@ -8,6 +8,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.TopicNames;
+import io.millrace.metadata.Topics;
 import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,7 +88,8 @@ public record Restore(
       // Protection comes before the records that it is for.
       commit(choice.topics().isEmpty() ? access(backup) : groupSettings(plan, backup));
       for (RestorePlan.RestoredTopic topic : missing) {
-        create(topic, keepsIds ? topic.topic().id() : newId(topic.topic().id()), backup);
+        Uuid id = topic.topic().id();
+        create(topic, keepsIds && !isOfAnotherTopic(id, backup) ? id : newId(id), backup);
       }
       commit(new RestoredTables(backup, host.entropy()).withoutTopics(plan));
       commit(List.of(ArchiveRecord.builder().build()));
@@ -103,6 +106,15 @@ public record Restore(
           .hasLosses(backup.findings().hasLosses())
           .build();
     }
+  }
+
+  /// Whether an id, or its alias in the backup, means another topic here. A mirror stores a renamed
+  /// topic under its alias, so one cluster's alias can be another's stored id.
+  private boolean isOfAnotherTopic(Uuid id, Backup backup) {
+    Topics present = catalog.committed().topics();
+    return Stream.of(id, backup.image().topics().aliases().swap(id))
+        .map(present.aliases()::resolve)
+        .anyMatch(stored -> !stored.equals(id) && present.isKept(stored));
   }
 
   /// A cluster that has restored before may have had this topic, and a broker that was down may
@@ -360,6 +372,8 @@ public record Restore(
               .leaderEpoch(epoch)
               .build());
     }
+    // Clients of a renamed topic's former name must not find it by its stored id.
+    backup.image().topics().aliases().find(id).ifPresent(creation::add);
     new RestoredTables(backup, host.entropy()).of(restored, id).ifPresent(creation::add);
     // A small topic takes one request.
     if (extents.stream().mapToInt(Restore::weight).sum() > RECORDS_PER_COMMIT) {

@@ -217,6 +217,26 @@ final class BackupTest {
     }
   }
 
+  @Test
+  void aRenamedTopicIsRestoredWithTheIdThatItsClientsKnow() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      site.create("a", 1, 1, Map.of());
+      site.run(client -> client.topic("a").send("key", "v"));
+      var first = site.ask(client -> client.describe("a").id());
+      site.run(client -> client.admin().topics().delete("a"));
+      site.run(client -> client.admin().topics().undelete("a", "b"));
+      var renamed = site.ask(client -> client.describe("b").id());
+      site.awaitBackup();
+
+      site.replace(1);
+      site.restore(-1);
+
+      var restored = site.ask(client -> client.describe("b").id());
+      assertThat(restored).isEqualTo(renamed).isNotEqualTo(first);
+      assertThat(site.read("b")).containsExactly("v");
+    }
+  }
+
   private static void transact(StoreCluster site, String id, AtomicBoolean isOver) {
     try (Client client = site.connect(true);
         Transactions transactions = client.transactions(id)) {
