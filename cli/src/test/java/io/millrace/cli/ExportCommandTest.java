@@ -14,6 +14,7 @@ import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord.Extent;
 import io.millrace.metadata.record.PartitionChangeRecord;
 import io.millrace.metadata.record.PartitionRecord;
+import io.millrace.metadata.record.TopicAliasRecord;
 import io.millrace.metadata.record.TopicRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
@@ -178,6 +179,15 @@ final class ExportCommandTest {
     assertThat(run(0, crashed, controller)).containsPattern("fruit +1 .* 4\n");
     assertThat(target.resolve(SEGMENT)).hasSameBinaryContentAs(data.resolve(SEGMENT));
     assertThat(crashed.resolve(SEGMENT)).hasBinaryContent(before);
+  }
+
+  @Test
+  void warnsOfTheFirstIdOfARenamedTopic() throws Exception {
+    addMetadata(TopicAliasRecord.builder().topicId(ID).alias(new Uuid(1, 3)).build());
+    assertThat(run(0, data, controller))
+        .contains("Topic 'fruit' was undeleted under this name")
+        .doesNotContain("TopicAliasRecord");
+    assertThat(exportedImage().topics().aliases().isEmpty()).isTrue();
   }
 
   @Test

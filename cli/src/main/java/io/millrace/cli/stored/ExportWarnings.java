@@ -2,6 +2,7 @@ package io.millrace.cli.stored;
 
 import io.millrace.metadata.Acl;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Topic;
 import io.millrace.metadata.export.KafkaVersion;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +20,14 @@ final class ExportWarnings {
     }
     addAcls(image, version, lines);
     addLogs(image, plan, lines);
+    // The exported offsets and share groups refer to stored ids, so Kafka cannot get the aliases.
+    for (Topic topic : image.topics().all()) {
+      if (image.topics().aliases().has(topic.id())) {
+        lines.add(
+            "Topic '%s' was undeleted under this name, and has its first id in Kafka. Before you start Kafka, stop the clients that have used either name: those of the former name could write into it."
+                .formatted(topic.name()));
+      }
+    }
     if (version == KafkaVersion.V3_9) {
       lines.add(
           "Kafka 3.9 has only classic groups: set group.protocol=classic in consumers. They keep their offsets. Share groups need --kafka-version 4.4.");
