@@ -7,6 +7,7 @@ import io.millrace.listeners.request.Reply;
 import io.millrace.listeners.request.RequestContext;
 import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.Topics;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.controller.trash.TrashRules;
 import io.millrace.protocol.ApiMessage;
@@ -14,6 +15,7 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.ListDeletedTopicsRequest;
 import io.millrace.protocol.message.ListDeletedTopicsResponse;
+import io.millrace.protocol.message.ListDeletedTopicsResponse.ListedRenamedTopic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +67,19 @@ record ListDeletedTopicsHandler(
         ListDeletedTopicsResponse.builder()
             .topics(topics)
             .notKeptReason(notKept.orElse(null))
+            .renamed(request.withRenamed() ? renamed(image.topics(), context) : List.of())
             .build());
+  }
+
+  private static List<ListedRenamedTopic> renamed(Topics topics, RequestContext context) {
+    return topics.all().stream()
+        .filter(topic -> topics.renamedEpoch(topic.id()) > 0 && context.sees().test(topic.name()))
+        .map(
+            topic ->
+                ListedRenamedTopic.builder()
+                    .topicId(topic.id())
+                    .leaderEpoch(topics.renamedEpoch(topic.id()))
+                    .build())
+        .toList();
   }
 }

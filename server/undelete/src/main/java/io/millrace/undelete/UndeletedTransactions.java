@@ -3,6 +3,7 @@ package io.millrace.undelete;
 import io.millrace.broker.replicas.PartitionListener;
 import io.millrace.cluster.metadata.ClusterMetadata;
 import io.millrace.metadata.Deletion;
+import io.millrace.metadata.Topics;
 import io.millrace.metadata.Trash;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.replication.LedPartition;
@@ -35,9 +36,19 @@ public final class UndeletedTransactions implements PartitionListener {
   @Override
   public void beforeLeading(LedPartition partition) {
     finish(partition);
-    for (Deletion each : metadata.committed().topics().trash().deletionsOf(partition.topicId())) {
-      if (!each.key().name().equals(partition.name().topic())) {
-        partition.log().noteRenamed(each.key().returnEpoch());
+    Topics topics = metadata.committed().topics();
+    int renamedEpoch = topics.renamedEpoch(partition.topicId());
+    if (renamedEpoch > 0) {
+      partition.log().noteRenamed(renamedEpoch, true);
+    }
+    // Recent deletions also tell whether the topic has had this name. Without an alias, retries for
+    // the old name arrive here.
+    boolean isNameNew = topics.aliases().has(partition.topicId());
+    for (Deletion each : topics.trash().deletionsOf(partition.topicId())) {
+      if (each.key().name().equals(partition.name().topic())) {
+        isNameNew = false;
+      } else {
+        partition.log().noteRenamed(each.key().returnEpoch(), isNameNew);
       }
     }
   }

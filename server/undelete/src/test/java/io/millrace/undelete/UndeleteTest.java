@@ -15,6 +15,7 @@ import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.admin.NewTopic;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.admin.Topics;
+import io.millrace.client.record.NewRecord;
 import io.millrace.host.Tasks;
 import io.millrace.metadata.ConfigResource;
 import io.millrace.metadata.log.Quorum;
@@ -526,6 +527,27 @@ final class UndeleteTest {
               assertThat(directories(node, "-trash")).isEmpty();
               assertThat(directories(node, "-delete")).isEmpty();
             }
+          });
+    }
+  }
+
+  @Test
+  void equalTimestampsUnderTheNewNameAreNoRetries() {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            Instant day = Instant.ofEpochMilli(scenario.cluster.node(1).host().clock().wallMs());
+            NewRecord<String, String> record =
+                NewRecord.<String, String>of("key", "v").withTime(day);
+            fill(client, "a", 3);
+            client.topic("a").send(record);
+            client.topic("a").send(record);
+            topics.delete("a");
+            topics.undelete("a", "b");
+            client.topic("b").send(record);
+            client.topic("b").send(record);
+            assertThat(read(client, "b")).hasSize(4);
           });
     }
   }

@@ -9,7 +9,9 @@ import io.millrace.broker.fixture.Batches;
 import io.millrace.broker.fixture.ProductClients;
 import io.millrace.broker.fixture.SimulatedProgram;
 import io.millrace.client.admin.SettingsOf;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.metadata.ConfigResource;
+import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.EndTxnRequest;
@@ -18,6 +20,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.message.ListTransactionsRequest;
 import io.millrace.protocol.message.ListTransactionsResponse;
+import io.millrace.protocol.message.RestoreClusterRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -241,6 +244,65 @@ final class LosingASiteTest extends TwoSites {
         .hasMessageContaining("has taken over no topic");
     assertThat(east.read("renamed")).containsExactly("0=x", "1=y", "2=only east");
     assertThat(east.cluster.image().mirrors().topics()).isEmpty();
+  }
+
+  @Test
+  void aRenamedTopicThatIsDeletedIsNotCopiedBack() {
+    start();
+    renameInTheEast();
+    mirror();
+    east.order(command("add", west));
+    east.run(client -> client.admin().topics().delete("renamed"));
+    pass(60);
+    assertThat(east.cluster.image().topic("renamed")).isEmpty();
+    east.run(client -> client.admin().topics().undelete("renamed"));
+    assertThat(east.read("renamed")).containsExactly("0=x", "1=y");
+  }
+
+  @Test
+  void aProducerOfTheFormerNameBeginsAgainAfterAFailover() {
+    start();
+    east.create("old", 1);
+    assertThat(produce(east, "old", batch(0, "before")).errorCode()).isZero();
+    east.run(
+        client -> {
+          client.admin().topics().purge("a");
+          client.admin().topics().delete("old");
+          client.admin().topics().undelete("old", "a");
+        });
+    mirror();
+    west.order(command("failover"));
+    west.losePower();
+
+    assertThat(produce(west, batch(0, "after")).baseOffset()).isEqualTo(1_000_000_001);
+    assertThat(produce(west, batch(0, "after")).baseOffset())
+        .as("a retry")
+        .isEqualTo(1_000_000_001);
+    assertThat(west.read("a")).containsExactly("0=before", "1000000001=after");
+  }
+
+  /// The west stores its copy under the id that is the alias in the east's backup.
+  @Test
+  void aRenamedTopicIsRestoredBesideItsCopy() {
+    start(
+        new MirrorSite(simulation, "east", 1, MirrorSite.store(simulation, "east")),
+        new MirrorSite(simulation, "west", 1, MirrorSite.store(simulation, "west")));
+    renameInTheEast();
+    mirror();
+    west.order(command("promote"));
+    west.write("renamed", "west");
+    pass(120);
+    var request = RestoreClusterRequest.builder().url("s3://east/logs").untilMs(-1);
+    west.run(
+        client -> {
+          client.admin().topics().delete("renamed");
+          client.admin().topics().undelete("renamed", "aside");
+          new ClusterOperations(Machinery.of(client))
+              .backup()
+              .restore(request.topics(List.of("renamed")).build());
+        });
+    assertThat(west.read("renamed")).containsExactly("0=x", "1=y");
+    assertThat(west.read("aside")).hasSize(3);
   }
 
   private void renameInTheEast() {

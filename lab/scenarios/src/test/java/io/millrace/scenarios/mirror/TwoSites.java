@@ -76,11 +76,15 @@ abstract class TwoSites {
   }
 
   static PartitionProduceResponse produce(MirrorSite site, ByteBuffer batch) {
+    return produce(site, "a", batch);
+  }
+
+  static PartitionProduceResponse produce(MirrorSite site, String topic, ByteBuffer batch) {
     return site.call(
             ProduceResponse.class,
             ApiKey.PRODUCE,
             9,
-            Requests.produce("a", Uuid.ZERO, 0, -1, batch))
+            Requests.produce(topic, Uuid.ZERO, 0, -1, batch))
         .responses()
         .getFirst()
         .partitionResponses()

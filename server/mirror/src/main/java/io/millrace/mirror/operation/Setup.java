@@ -300,6 +300,7 @@ record Setup(Operation operation) {
                     TopicSettings.followedOf(image.config(ConfigResource.topic(topic.name()))))
                 .state(MirrorState.HALTED.code())
                 .reason(REVERSING)
+                .renamedEpoch(image.topics().renamedEpoch(topic.id()))
                 .completeMs(described.sinceMs())
                 .partitions(partitions(image, described, there))
                 .build());

@@ -25,6 +25,8 @@ import io.millrace.protocol.message.DescribeConfigsRequest;
 import io.millrace.protocol.message.DescribeConfigsRequest.DescribeConfigsResource;
 import io.millrace.protocol.message.DescribeConfigsResponse;
 import io.millrace.protocol.message.DescribeConfigsResponse.DescribeConfigsResult;
+import io.millrace.protocol.message.ListDeletedTopicsRequest;
+import io.millrace.protocol.message.ListDeletedTopicsResponse;
 import io.millrace.protocol.message.MetadataResponse.MetadataResponseTopic;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -178,6 +180,7 @@ public final class TopicSync {
                     .ifPresentOrElse(reason -> refuse(name, reason), () -> wanted.add(created));
               }
             });
+    addRenames(wanted);
     Map<String, DescribeConfigsResult> settings =
         settings(wanted.stream().filter(each -> readsAllSettings || each.version() == 0).toList());
     readStarts(wanted, view);
@@ -203,6 +206,29 @@ public final class TopicSync {
     return image.topic(id).isEmpty()
         && image.mirrors().topics().containsKey(id)
         && !image.mirrors().isMirrored(id);
+  }
+
+  /// Notes which of the new topics have had another name. Their logs have that name's sequence
+  /// numbers, and after a failover a producer's new batches would look like retries.
+  private void addRenames(List<MirroredTopicRecord> topics)
+      throws IOException, InterruptedException {
+    if (topics.stream().noneMatch(each -> each.version() == 0)) {
+      return;
+    }
+    // No deleted topic has an empty name.
+    var request = ListDeletedTopicsRequest.builder().name("").withRenamed(true).build();
+    Optional<ListDeletedTopicsResponse> response =
+        source.tryCall(ApiKey.LIST_DELETED_TOPICS, 0, request, ListDeletedTopicsResponse.class);
+    if (response.isPresent()) {
+      source.check(response.get().errorCode(), "its renamed topics");
+      Map<Uuid, Integer> epochs = new HashMap<>();
+      response.get().renamed().forEach(each -> epochs.put(each.topicId(), each.leaderEpoch()));
+      topics.replaceAll(
+          each ->
+              each.version() == 0
+                  ? each.toBuilder().renamedEpoch(epochs.getOrDefault(each.sourceId(), 0)).build()
+                  : each);
+    }
   }
 
   /// Reads the start offsets of all new partitions at once. Those that it leaves out are read topic

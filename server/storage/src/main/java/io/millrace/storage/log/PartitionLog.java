@@ -338,8 +338,15 @@ public final class PartitionLog {
 
   /// Tells a leader that its topic has had another name before `leaderEpoch`.
   public void noteRenamed(int leaderEpoch) {
+    noteRenamed(leaderEpoch, false);
+  }
+
+  /// Like [#noteRenamed(int)], with what is known about the name.
+  ///
+  /// @param isNameNew whether no client can retry a batch of an earlier epoch under this name
+  public void noteRenamed(int leaderEpoch, boolean isNameNew) {
     long offset = Math.max(1, endOffsetForEpoch(leaderEpoch - 1).endOffset());
-    guarded.change(state -> state.leadership().noteRenamed(offset));
+    guarded.change(state -> state.leadership().noteRenamed(offset, isNameNew));
   }
 
   /// Keeps a leader from assigning offsets that another cluster may have assigned. Its log ends at

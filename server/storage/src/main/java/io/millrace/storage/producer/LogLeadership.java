@@ -33,6 +33,9 @@ public final class LogLeadership {
   /// The offset at which the topic got its present name; 0 if it has had no other.
   private long renamedAt;
 
+  /// Whether no batch below `renamedAt` was sent to the present name, so that none is retried.
+  private boolean isNameNew;
+
   /// Whether another cluster assigns the offsets.
   private boolean isMirrored;
 
@@ -82,7 +85,16 @@ public final class LogLeadership {
   }
 
   public void noteRenamed(long offset) {
+    noteRenamed(offset, false);
+  }
+
+  public void noteRenamed(long offset, boolean isNew) {
     renamedAt = offset;
+    isNameNew = isNew;
+  }
+
+  boolean isNameNew() {
+    return isNameNew;
   }
 
   long renamedAt() {

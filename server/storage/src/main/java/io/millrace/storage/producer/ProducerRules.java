@@ -41,7 +41,7 @@ public final class ProducerRules {
     short epoch = batch.producerEpoch();
     if (state != null) {
       int slot = state.findDuplicate(epoch, batch.baseSequence(), batch.lastSequence());
-      if (leadership.renamedAt() > 0 && isRestart(state, batch, slot, leadership.renamedAt())) {
+      if (leadership.renamedAt() > 0 && isRestart(state, batch, slot, leadership)) {
         checkTransaction(producers, state, batch, guard);
         return NEW;
       }
@@ -106,14 +106,19 @@ public final class ProducerRules {
   /// Whether a batch only looks like a duplicate, because clients count sequence numbers by the
   /// name of a topic, and this one was undeleted under another name.
   private static boolean isRestart(
-      ProducerState state, BatchCursor batch, int slot, long renamedAt) {
-    if (batch.producerEpoch() != state.epoch()
-        || batch.baseSequence() > state.lastSequence()
-        || (slot >= 0 && state.timestampAt(slot) == batch.maxTimestamp())) {
+      ProducerState state, BatchCursor batch, int slot, LogLeadership leadership) {
+    if (batch.producerEpoch() != state.epoch() || batch.baseSequence() > state.lastSequence()) {
       return false;
     }
-    // Until a client learns of the deletion, the old name reaches the topic by its id.
-    return state.firstOffsetAt(state.slot(0)) < renamedAt
+    boolean isOld = state.firstOffsetAt(slot >= 0 ? slot : state.slot(0)) < leadership.renamedAt();
+    if (leadership.isNameNew()) {
+      return isOld;
+    }
+    if (slot >= 0 && state.timestampAt(slot) == batch.maxTimestamp()) {
+      return false;
+    }
+    // After a rename by an earlier version, the old name reaches the topic by its id.
+    return isOld
         || (batch.baseSequence() == 0
             && batch.timestampType() == TimestampType.CREATE_TIME
             && batch.maxTimestamp() > state.lastTimestamp());

@@ -293,6 +293,16 @@ final class ProducerTest {
             e -> assertThat(e.errorCode()).isEqualTo(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER));
   }
 
+  /// The topic was renamed and renamed back. With LogAppendTime, a retry has another timestamp.
+  @Test
+  void aRetryOfABatchFromAfterARenameIsADuplicate() throws IOException {
+    append(log, sentAt(0, 1000));
+    log.noteRenamed(1);
+    append(log, sentAt(2, 2000));
+    assertThat(append(log, sentAt(2, 3000)).duplicate()).isTrue();
+    assertThat(append(log, sentAt(0, 1000)).duplicate()).isTrue();
+  }
+
   private static ByteBuffer sentAt(int sequence, long timestamp) {
     return Fixture.batch(
         new RecordBatchBuilder().producer(9, (short) 0, sequence), 2, 10, timestamp);
