@@ -36,20 +36,27 @@ public final class UndeletedTransactions implements PartitionListener {
   @Override
   public void beforeLeading(LedPartition partition) {
     finish(partition);
-    Topics topics = metadata.committed().topics();
+    noteRenamed(partition, metadata.committed().topics());
+  }
+
+  private static void noteRenamed(LedPartition partition, Topics topics) {
     int renamedEpoch = topics.renamedEpoch(partition.topicId());
-    if (renamedEpoch > 0) {
-      partition.log().noteRenamed(renamedEpoch, true);
-    }
-    // Recent deletions also tell whether the topic has had this name. Without an alias, retries for
-    // the old name arrive here.
-    boolean isNameNew = topics.aliases().has(partition.topicId());
+    int otherNamesEpoch = 0;
+    int withoutAlias = 0;
+    // Deletions are kept for longer than any client retries a batch.
     for (Deletion each : topics.trash().deletionsOf(partition.topicId())) {
-      if (each.key().name().equals(partition.name().topic())) {
-        isNameNew = false;
-      } else {
-        partition.log().noteRenamed(each.key().returnEpoch(), isNameNew);
+      int epoch = each.key().returnEpoch();
+      boolean hadThisName = each.key().name().equals(partition.name().topic());
+      if (hadThisName && epoch <= renamedEpoch) {
+        otherNamesEpoch = epoch;
+      } else if (!hadThisName && epoch > renamedEpoch) {
+        withoutAlias = epoch;
       }
+    }
+    if (withoutAlias > 0) {
+      partition.log().noteRenamed(withoutAlias); // An earlier version has renamed the topic.
+    } else if (renamedEpoch > 0) {
+      partition.log().noteRenamed(otherNamesEpoch, renamedEpoch);
     }
   }
 

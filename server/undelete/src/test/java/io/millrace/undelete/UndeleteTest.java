@@ -531,8 +531,10 @@ final class UndeleteTest {
     }
   }
 
-  @Test
-  void equalTimestampsUnderTheNewNameAreNoRetries() {
+  /// @param hasExpired whether the metadata have forgotten the deletion when the leader begins
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void equalTimestampsUnderTheNewNameAreNoRetries(boolean hasExpired) {
     try (ClusterFixture scenario = new ClusterFixture(3)) {
       run(
           scenario,
@@ -545,6 +547,19 @@ final class UndeleteTest {
             client.topic("a").send(record);
             topics.delete("a");
             topics.undelete("a", "b");
+            if (hasExpired) {
+              scenario
+                  .cluster
+                  .nodes()
+                  .forEach(each -> each.host().jumpWallClock(Duration.ofDays(3)));
+              scenario.await(
+                  "the expiry", () -> scenario.cluster.image().topics().trash().isEmpty());
+              Node leader = scenario.leader("b");
+              leader.kill();
+              scenario.await(
+                  "a new leader",
+                  () -> !scenario.cluster.image().broker(leader.id()).orElseThrow().isActive());
+            }
             client.topic("b").send(record);
             client.topic("b").send(record);
             assertThat(read(client, "b")).hasSize(4);

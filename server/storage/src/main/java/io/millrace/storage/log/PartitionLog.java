@@ -28,6 +28,7 @@ import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.producer.ProducerRules;
 import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.producer.ProducerStates;
+import io.millrace.storage.producer.Renaming;
 import io.millrace.storage.producer.UndecidedTransactions;
 import io.millrace.storage.producer.VerificationGuard;
 import io.millrace.storage.recovery.LogRecovery;
@@ -338,15 +339,19 @@ public final class PartitionLog {
 
   /// Tells a leader that its topic has had another name before `leaderEpoch`.
   public void noteRenamed(int leaderEpoch) {
-    noteRenamed(leaderEpoch, false);
+    long offset = endOffsetForEpoch(leaderEpoch - 1).endOffset();
+    guarded.change(state -> state.leadership().noteRenamed(offset));
   }
 
-  /// Like [#noteRenamed(int)], with what is known about the name.
+  /// Like [#noteRenamed(int)], for a topic that its former names cannot reach.
   ///
-  /// @param isNameNew whether no client can retry a batch of an earlier epoch under this name
-  public void noteRenamed(int leaderEpoch, boolean isNameNew) {
-    long offset = Math.max(1, endOffsetForEpoch(leaderEpoch - 1).endOffset());
-    guarded.change(state -> state.leadership().noteRenamed(offset, isNameNew));
+  /// @param otherNamesEpoch the epoch from which it had only other names
+  public void noteRenamed(int otherNamesEpoch, int leaderEpoch) {
+    var renaming =
+        new Renaming(
+            endOffsetForEpoch(otherNamesEpoch - 1).endOffset(),
+            endOffsetForEpoch(leaderEpoch - 1).endOffset());
+    guarded.change(state -> state.leadership().noteRenamed(renaming));
   }
 
   /// Keeps a leader from assigning offsets that another cluster may have assigned. Its log ends at

@@ -30,11 +30,8 @@ public final class LogLeadership {
   /// Appends of earlier leader epochs are refused.
   private int firstEpoch;
 
-  /// The offset at which the topic got its present name; 0 if it has had no other.
-  private long renamedAt;
-
-  /// Whether no batch below `renamedAt` was sent to the present name, so that none is retried.
-  private boolean isNameNew;
+  /// Null if the topic has had no other name.
+  private @Nullable Renaming renaming;
 
   /// Whether another cluster assigns the offsets.
   private boolean isMirrored;
@@ -85,20 +82,15 @@ public final class LogLeadership {
   }
 
   public void noteRenamed(long offset) {
-    noteRenamed(offset, false);
+    noteRenamed(new Renaming(Renaming.NEVER, offset));
   }
 
-  public void noteRenamed(long offset, boolean isNew) {
-    renamedAt = offset;
-    isNameNew = isNew;
+  public void noteRenamed(Renaming known) {
+    renaming = known;
   }
 
-  boolean isNameNew() {
-    return isNameNew;
-  }
-
-  long renamedAt() {
-    return renamedAt;
+  @Nullable Renaming renaming() {
+    return renaming;
   }
 
   public void end(int leaderEpoch) {

@@ -3,7 +3,6 @@ package io.millrace.storage.producer;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.InvalidBatchException;
-import io.millrace.protocol.record.TimestampType;
 import io.millrace.storage.segment.EndMarker;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +40,10 @@ public final class ProducerRules {
     short epoch = batch.producerEpoch();
     if (state != null) {
       int slot = state.findDuplicate(epoch, batch.baseSequence(), batch.lastSequence());
-      if (leadership.renamedAt() > 0 && isRestart(state, batch, slot, leadership)) {
+      Renaming renaming = leadership.renaming();
+      if (renaming != null && renaming.isRestart(state, batch, slot)) {
         checkTransaction(producers, state, batch, guard);
-        return NEW;
+        return asFirst(batch, leadership);
       }
       if (slot >= 0) {
         return slot;
@@ -61,17 +61,7 @@ public final class ProducerRules {
     }
     checkTransaction(producers, state, batch, guard);
     if (state == null) {
-      if (batch.baseSequence() != 0 && !batch.isTransactional() && leadership.tryHoldBack(batch)) {
-        // Not OUT_OF_ORDER_SEQUENCE_NUMBER, which clients interpret as lost records.
-        throw new InvalidBatchException(
-            ErrorCode.NOT_ENOUGH_REPLICAS,
-            "the leader has changed, and producer "
-                + batch.producerId()
-                + ", which is not known here, may have sent batches before sequence "
-                + batch.baseSequence()
-                + " to the previous leader; a retry will be accepted");
-      }
-      return NEW;
+      return asFirst(batch, leadership);
     }
     if (!state.isNext(epoch, batch.baseSequence())) {
       if (leadership.mayFollowCut(state, batch)) {
@@ -93,6 +83,20 @@ public final class ProducerRules {
     return NEW;
   }
 
+  private static int asFirst(BatchCursor batch, LogLeadership leadership) {
+    if (batch.baseSequence() != 0 && !batch.isTransactional() && leadership.tryHoldBack(batch)) {
+      // Not OUT_OF_ORDER_SEQUENCE_NUMBER, which clients interpret as lost records.
+      throw new InvalidBatchException(
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          "the leader has changed, and producer "
+              + batch.producerId()
+              + ", which is not known here, may have sent batches before sequence "
+              + batch.baseSequence()
+              + " to the previous leader; a retry will be accepted");
+    }
+    return NEW;
+  }
+
   private static int afterCut(BatchCursor batch, LogLeadership leadership) {
     if (leadership.tryHoldBackOnce(batch)) {
       throw new InvalidBatchException(
@@ -101,27 +105,6 @@ public final class ProducerRules {
               .formatted(batch.producerId(), batch.baseSequence()));
     }
     return NEW;
-  }
-
-  /// Whether a batch only looks like a duplicate, because clients count sequence numbers by the
-  /// name of a topic, and this one was undeleted under another name.
-  private static boolean isRestart(
-      ProducerState state, BatchCursor batch, int slot, LogLeadership leadership) {
-    if (batch.producerEpoch() != state.epoch() || batch.baseSequence() > state.lastSequence()) {
-      return false;
-    }
-    boolean isOld = state.firstOffsetAt(slot >= 0 ? slot : state.slot(0)) < leadership.renamedAt();
-    if (leadership.isNameNew()) {
-      return isOld;
-    }
-    if (slot >= 0 && state.timestampAt(slot) == batch.maxTimestamp()) {
-      return false;
-    }
-    // After a rename by an earlier version, the old name reaches the topic by its id.
-    return isOld
-        || (batch.baseSequence() == 0
-            && batch.timestampType() == TimestampType.CREATE_TIME
-            && batch.maxTimestamp() > state.lastTimestamp());
   }
 
   /// Checks a batch that a coordinator appends for a producer: transactional offset commits, which

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 final class ProducerTest {
@@ -301,6 +302,46 @@ final class ProducerTest {
     append(log, sentAt(2, 2000));
     assertThat(append(log, sentAt(2, 3000)).duplicate()).isTrue();
     assertThat(append(log, sentAt(0, 1000)).duplicate()).isTrue();
+  }
+
+  @Test
+  void theFirstBatchOfALogThatWasEmptyAtTheRenameIsNotRepeated() throws IOException {
+    log.beginLeading(3, false);
+    log.noteRenamed(0, 3);
+    assertThat(appendIn(3, sentAt(0, 1000)).duplicate()).isFalse();
+    assertThat(appendIn(3, sentAt(0, 1000)).duplicate()).isTrue();
+  }
+
+  @Test
+  void afterARenameTheSecondBatchDoesNotOvertakeTheFirst() throws IOException {
+    appendTen();
+    log.beginLeading(3, true);
+    log.noteRenamed(0, 3);
+    assertThatThrownBy(() -> appendIn(3, sentAt(2, 1000)))
+        .isInstanceOfSatisfying(
+            InvalidBatchException.class,
+            e -> assertThat(e.errorCode()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS));
+    assertThat(appendIn(3, sentAt(0, 1000)).baseOffset()).isEqualTo(20);
+    assertThat(appendIn(3, sentAt(2, 1000)).baseOffset()).isEqualTo(22);
+  }
+
+  /// The topic has its first name in the epochs 0 and 2, and another one in between.
+  @ParameterizedTest
+  @CsvSource({"0, true", "1, false"})
+  void onlyABatchThatWasSentToThisNameCanBeRetried(int epoch, boolean isRetry) throws IOException {
+    for (int each = 0; each < 2; each++) {
+      log.beginLeading(each, false);
+      if (each == epoch) {
+        appendIn(each, sentAt(0, 1000));
+      }
+    }
+    log.beginLeading(2, false);
+    log.noteRenamed(1, 2);
+    assertThat(appendIn(2, sentAt(0, 1000)).duplicate()).isEqualTo(isRetry);
+  }
+
+  private AppendResult appendIn(int leaderEpoch, ByteBuffer batch) throws IOException {
+    return log.append(batch, leaderEpoch, AppendOrigin.CLIENT);
   }
 
   private static ByteBuffer sentAt(int sequence, long timestamp) {
