@@ -22,7 +22,7 @@ final class ExportWarnings {
     addLogs(image, plan, lines);
     // The exported offsets and share groups refer to stored ids, so Kafka cannot get the aliases.
     for (Topic topic : image.topics().all()) {
-      if (image.topics().aliases().has(topic.id())) {
+      if (!image.topics().aliases().swap(topic.id()).equals(topic.id())) {
         lines.add(
             "Topic '%s' was undeleted under this name, and has its first id in Kafka. Before you start Kafka, stop the clients that have used either name: those of the former name could write into it."
                 .formatted(topic.name()));

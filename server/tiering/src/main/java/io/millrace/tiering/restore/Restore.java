@@ -20,6 +20,7 @@ import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.metadata.record.PartitionRecord;
 import io.millrace.metadata.record.ProducerIdsRecord;
+import io.millrace.metadata.record.TopicAliasRecord;
 import io.millrace.metadata.record.UserScramCredentialRecord;
 import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
@@ -372,8 +373,7 @@ public record Restore(
               .leaderEpoch(epoch)
               .build());
     }
-    // Clients of a renamed topic's former name must not find it by its stored id.
-    backup.image().topics().aliases().find(id).ifPresent(creation::add);
+    renaming(backup.image().topics(), topic.id(), id).ifPresent(creation::add);
     new RestoredTables(backup, host.entropy()).of(restored, id).ifPresent(creation::add);
     // A small topic takes one request.
     if (extents.stream().mapToInt(Restore::weight).sum() > RECORDS_PER_COMMIT) {
@@ -382,6 +382,16 @@ public record Restore(
     }
     extents.addAll(creation);
     catalog.commit(host.clock(), extents, true);
+  }
+
+  /// Clients of a renamed topic's former name must not find it by its stored id, and its log has
+  /// their sequence numbers. A new id needs no alias, and is its own.
+  private static Optional<TopicAliasRecord> renaming(Topics backedUp, Uuid oldId, Uuid id) {
+    int epoch = backedUp.renamedEpoch(oldId);
+    Uuid alias = id.equals(oldId) ? backedUp.aliases().swap(id) : id;
+    return Optional.of(
+            TopicAliasRecord.builder().topicId(id).alias(alias).leaderEpoch(epoch).build())
+        .filter(_ -> epoch > 0);
   }
 
   private static int weight(MetadataRecord record) {

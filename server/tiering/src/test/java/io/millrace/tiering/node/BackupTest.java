@@ -234,6 +234,13 @@ final class BackupTest {
       var restored = site.ask(client -> client.describe("b").id());
       assertThat(restored).isEqualTo(renamed).isNotEqualTo(first);
       assertThat(site.read("b")).containsExactly("v");
+
+      site.run(client -> client.admin().topics().purge("b"));
+      site.restore(-1);
+      var topics = site.cluster.image().topics();
+      var again = site.ask(client -> client.describe("b").id());
+      assertThat(again).isNotIn(first, renamed);
+      assertThat(topics.renamedEpoch(again)).as("by which leaders tell retries").isPositive();
     }
   }
 
