@@ -77,7 +77,9 @@ enum PlantedBug {
   ACKNOWLEDGES_WHAT_IS_IN_MEMORY(
       "io.millrace.storage.log.PartitionLog", "hasUnwrittenTail", Instead.ANSWERS_FALSE),
   LEAVES_A_LOST_MARKER_OUT(
-      "io.millrace.storage.repair.LostMarkers", "hasAnyIn", Instead.ANSWERS_FALSE);
+      "io.millrace.storage.repair.LostMarkers", "hasAnyIn", Instead.ANSWERS_FALSE),
+  TAKES_A_NEW_NAME_FOR_A_RETRY(
+      "io.millrace.storage.producer.Renaming", "isRestart", Instead.ANSWERS_FALSE);
 
   private final @Nullable Omission omission;
 

@@ -70,7 +70,8 @@ final class TopicsFeature implements Feature {
         new Deed.Command(
             "set the default retention",
             client -> setDefault(client, "log.retention.ms", retentionMs())),
-        new Deed.Handwork("edit server.properties", this::editFiles));
+        new Deed.Handwork("edit server.properties", this::editFiles),
+        onTopic("rename", this::rename));
   }
 
   private Deed onTopic(String name, BiConsumer<Client, String> action) {
@@ -148,7 +149,10 @@ final class TopicsFeature implements Feature {
   }
 
   private void delete(Client client, String name) {
-    boolean purges = dice.percent(20);
+    delete(client, name, dice.percent(20));
+  }
+
+  private void delete(Client client, String name, boolean purges) {
     for (TopicLedger topic : world.ledger().named(name)) {
       topic.beginDeletion(world.nanos());
       topic.mayBePurged |= purges;
@@ -176,13 +180,25 @@ final class TopicsFeature implements Feature {
 
   private void undelete(Client client, DeletedTopic topic) {
     if (TopicKind.of(topic.name()).isPresent()) {
-      boolean isFree = world.image().topic(topic.name()).isEmpty();
-      String name = isFree ? topic.name() : topic.name() + "-" + ++renames;
-      world.note("undelete " + topic.name() + " as " + name);
-      world.ledger().topic(topic.id()).mayBeUndeleted = true;
-      client.admin().topics().undelete(topic, name);
-      world.count("undeleted");
+      undelete(client, topic, world.image().topic(topic.name()).isEmpty());
     }
+  }
+
+  private void undelete(Client client, DeletedTopic topic, boolean keepsName) {
+    String name = keepsName ? topic.name() : topic.name() + "-" + ++renames;
+    world.note("undelete " + topic.name() + " as " + name);
+    world.ledger().topic(topic.id()).mayBeUndeleted = true;
+    client.admin().topics().undelete(topic, name);
+    world.count(keepsName ? "undeleted" : "renamed");
+  }
+
+  /// The running producers meet their own sequence numbers under the new name.
+  private void rename(Client client, String name) {
+    delete(client, name, false);
+    client.admin().topics().listDeleted().stream()
+        .filter(topic -> topic.name().equals(name))
+        .reduce((_, later) -> later)
+        .ifPresent(topic -> undelete(client, topic, false));
   }
 
   /// Also brings most deleted topics back, so that their records are checked.
