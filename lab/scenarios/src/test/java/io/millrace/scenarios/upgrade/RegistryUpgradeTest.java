@@ -23,6 +23,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,63 +34,64 @@ import org.junit.jupiter.api.io.TempDir;
 final class RegistryUpgradeTest {
   @TempDir Path directory;
 
-  @Test
-  void changesAreRefusedWhileAnOlderBrokerIsRegistered() throws Exception {
+  private InProcessBroker broker;
+  private Net.Endpoint controller;
+  private Client own;
+  private Admin admin;
+
+  @BeforeEach
+  void start() throws Exception {
     List<String> settings = EarlierVersionTest.quorum("PLAINTEXT://127.0.0.1:0");
     int controllerPort = Integer.parseInt(settings.getLast().replaceAll(".*:", ""));
-    try (InProcessBroker broker =
-            InProcessBroker.start(directory, settings.toArray(String[]::new));
-        BrokerClient client = broker.connect();
-        var controller =
-            new BrokerClient(broker.host(), new Net.Endpoint("127.0.0.1", controllerPort));
-        Admin admin =
-            Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.endpoint().port()))) {
-      BrokerRegistrationRequest older =
-          olderBroker(client, admin.describeCluster().clusterId().get(), broker.endpoint());
-      assertThat(join(controller, older)).isEqualTo(ErrorCode.NONE);
+    controller = new Net.Endpoint("127.0.0.1", controllerPort);
+    broker = InProcessBroker.start(directory, settings.toArray(String[]::new));
+    String address = "127.0.0.1:" + broker.endpoint().port();
+    own = Client.connect(address);
+    admin = Admin.create(Map.of("bootstrap.servers", address));
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    admin.close();
+    own.close();
+    broker.close();
+  }
+
+  @Test
+  void changesAreRefusedWhileAnOlderBrokerIsRegistered() throws Exception {
+    try (BrokerClient client = broker.connect()) {
+      assertThat(joinOlderBroker()).isEqualTo(ErrorCode.NONE);
 
       assertThat(register(client)).startsWith("503").contains("node 2 runs an older version");
+      assertThat(own.admin().topics().whyDeletionIsFinal())
+          .get()
+          .asString()
+          .contains("node 2 runs an earlier version");
 
-      try (Client own = Client.connect("127.0.0.1:" + broker.endpoint().port())) {
-        assertThat(own.admin().topics().whyDeletionIsFinal())
-            .get()
-            .asString()
-            .contains("node 2 runs an earlier version");
-
-        admin.unregisterBroker(2).all().get();
-        assertThat(own.admin().topics().whyDeletionIsFinal()).isEmpty();
-      }
+      admin.unregisterBroker(2).all().get();
+      assertThat(own.admin().topics().whyDeletionIsFinal()).isEmpty();
       assertThat(register(client)).startsWith("200").contains("\"id\":1");
     }
   }
 
   @Test
   void anOlderBrokerIsRefusedBesideARenamedTopic() throws Exception {
-    List<String> settings = EarlierVersionTest.quorum("PLAINTEXT://127.0.0.1:0");
-    int controllerPort = Integer.parseInt(settings.getLast().replaceAll(".*:", ""));
-    try (InProcessBroker broker =
-            InProcessBroker.start(directory, settings.toArray(String[]::new));
-        BrokerClient client = broker.connect();
-        var controller =
-            new BrokerClient(broker.host(), new Net.Endpoint("127.0.0.1", controllerPort));
-        Client own = Client.connect("127.0.0.1:" + broker.endpoint().port());
-        Admin admin =
-            Admin.create(Map.of("bootstrap.servers", "127.0.0.1:" + broker.endpoint().port()))) {
-      own.admin().topics().create(NewTopic.of("orders"));
-      own.admin().topics().delete("orders");
-      own.admin().topics().undelete("orders", "rescued");
-      BrokerRegistrationRequest older =
-          olderBroker(client, admin.describeCluster().clusterId().get(), broker.endpoint());
-      assertThat(join(controller, older)).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
-    }
+    own.admin().topics().create(NewTopic.of("orders"));
+    own.admin().topics().delete("orders");
+    own.admin().topics().undelete("orders", "rescued");
+    assertThat(joinOlderBroker()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION);
   }
 
-  private static ErrorCode join(BrokerClient controller, BrokerRegistrationRequest broker)
-      throws IOException {
-    return ErrorCode.forCode(
-        controller
-            .call(BrokerRegistrationResponse.class, ApiKey.BROKER_REGISTRATION, 4, broker)
-            .errorCode());
+  private ErrorCode joinOlderBroker() throws Exception {
+    try (BrokerClient client = broker.connect();
+        var toController = new BrokerClient(broker.host(), controller)) {
+      BrokerRegistrationRequest older =
+          olderBroker(client, admin.describeCluster().clusterId().get(), broker.endpoint());
+      return ErrorCode.forCode(
+          toController
+              .call(BrokerRegistrationResponse.class, ApiKey.BROKER_REGISTRATION, 4, older)
+              .errorCode());
+    }
   }
 
   /// Registers with Kafka's features alone, which are those that `ApiVersions` lists.
