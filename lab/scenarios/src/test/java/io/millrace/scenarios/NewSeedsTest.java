@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.Timeout;
 
 /// Gives the simulations new seeds in turns, for the time in the property `seeds.time`. A seed that
 /// fails is added to those of [FailedSeedsTest]. The property `millrace.start` chooses the seeds;
@@ -32,6 +34,7 @@ final class NewSeedsTest {
   private static final Pattern FAILED = Pattern.compile("^seed (\\d+) failed");
 
   @Test
+  @Timeout(value = 365, unit = TimeUnit.DAYS) // The property limits the time.
   void newSeedsPass(TestReporter reporter) throws Exception {
     Instant end =
         Instant.now().plus(Duration.parse("PT" + System.getProperty("seeds.time", "10m")));
