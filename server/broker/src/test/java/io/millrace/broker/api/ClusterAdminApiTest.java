@@ -25,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.AfterEach;
@@ -154,5 +155,6 @@ class ClusterAdminApiTest {
     assertThat(get(cluster.nodes())).singleElement().extracting("id").isEqualTo(1);
     assertThat(get(cluster.controller()).id()).isEqualTo(1);
     assertFails(admin.unregisterBroker(9).all(), BrokerIdNotRegisteredException.class);
+    assertFails(admin.unregisterController(1).all(), InvalidRequestException.class);
   }
 }
