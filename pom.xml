@@ -603,8 +603,6 @@
           </environmentVariables>
           <systemPropertyVariables>
             <millrace.rounds>${tests.rounds}</millrace.rounds>
-            <!-- A test that hangs fails with its name. Modules and tests may set other limits. -->
-            <junit.jupiter.execution.timeout.default>20 m</junit.jupiter.execution.timeout.default>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${tests.left.out}</excludedGroups>

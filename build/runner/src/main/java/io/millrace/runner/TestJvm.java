@@ -25,6 +25,7 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
+import org.opentest4j.TestAbortedException;
 
 /// Runs test classes with the JUnit of their module, which may be as old as 5.10.
 public final class TestJvm implements TestExecutionListener {
@@ -61,7 +62,9 @@ public final class TestJvm implements TestExecutionListener {
               .build();
       TestJvm listener = new TestJvm(events);
       Thread.setDefaultUncaughtExceptionHandler(listener::threadEnded);
-      LauncherFactory.create().execute(request, listener);
+      Watchdog watchdog = new Watchdog();
+      watchdog.start(listener::hang);
+      LauncherFactory.create().execute(request, listener, watchdog);
       listener.write(TestEvent.Kind.END, 0, "");
       exitCode = events.checkError() ? 1 : listener.verdict;
     } catch (IOException | RuntimeException | Error e) {
@@ -114,9 +117,7 @@ public final class TestJvm implements TestExecutionListener {
       }
       case ABORTED -> {
         Throwable reason = result.getThrowable().orElseGet(Throwable::new);
-        // Its cause does not count: AssertJ puts the unmet assumption there.
-        Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        if (Stream.of(reason.getSuppressed()).anyMatch(each -> hasAssertion(each, seen))) {
+        if (hidesAssertion(reason, Collections.newSetFromMap(new IdentityHashMap<>()))) {
           fail(millis, name(test), stackTrace(reason));
         } else {
           executionSkipped(test, Objects.requireNonNullElse(reason.getMessage(), ""));
@@ -125,6 +126,22 @@ public final class TestJvm implements TestExecutionListener {
       case FAILED ->
           fail(millis, name(test), result.getThrowable().map(TestJvm::stackTrace).orElse(""));
     }
+  }
+
+  private void hang(List<TestIdentifier> tests) {
+    Thread.getAllStackTraces()
+        .forEach(
+            (thread, frames) -> {
+              log.println(thread);
+              Stream.of(frames).forEach(frame -> log.println("\tat " + frame));
+            });
+    String reason =
+        "It hangs: no test has begun or ended for %d s beyond its timeout. The log shows all threads"
+            .formatted(Watchdog.GRACE.toSeconds());
+    tests.forEach(test -> fail(0, name(test), reason));
+    // A shutdown hook may wait for what hangs.
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    Runtime.getRuntime().halt(TEST_FAILED);
   }
 
   /// JUnit does not see an assertion that fails in a thread that a test has started. Other
@@ -136,6 +153,17 @@ public final class TestJvm implements TestExecutionListener {
     } else {
       System.err.println("Exception in " + name + " " + stackTrace(failure));
     }
+  }
+
+  /// The cause of an abort does not count: AssertJ puts the unmet assumption there.
+  private static boolean hidesAssertion(Throwable abort, Set<Throwable> seen) {
+    return seen.add(abort)
+        && Stream.of(abort.getSuppressed())
+            .anyMatch(
+                each ->
+                    each instanceof TestAbortedException
+                        ? hidesAssertion(each, seen)
+                        : hasAssertion(each, seen));
   }
 
   /// @param seen needed because causes can form a cycle

@@ -107,7 +107,8 @@ final class RunnerTest {
         "@Test void starts() throws Exception { Thread.ofVirtual().name('other').start(() -> { var e = new IllegalStateException(); e.addSuppressed(new AssertionError('no luck')); throw e; }).join(); }"
             + " @TestFactory java.util.List<DynamicTest> none() { return java.util.List.of(); }"
             + " @Test void aborts() throws Exception { try (AutoCloseable c = () -> Assertions.fail()) { Assumptions.abort(); } }"
-            + " @Test void assumes() { throw new org.opentest4j.TestAbortedException('unmet', new AssertionError()); }"
+            + " void unmet() { throw new org.opentest4j.TestAbortedException('unmet', new AssertionError()); }"
+            + " @Test void assumes() throws Exception { try (AutoCloseable c = this::unmet) { unmet(); } }"
             + " @TestFactory DynamicTest one() { return DynamicTest.dynamicTest('made', () -> {}); }");
     assertThat(run("default").output)
         .contains(
@@ -125,6 +126,16 @@ final class RunnerTest {
     Result result = run("default");
     assertThat(result.exitCode).isNotZero();
     assertThat(result.output).contains("TwoTests.java has tests that would never run");
+  }
+
+  @Test
+  void aTestThatHangsIsNamedAfterItsOwnTimeout() throws Exception {
+    compile(
+        "OneTest",
+        "@Test @Timeout(1) void hangs() { new java.util.concurrent.Semaphore(0).acquireUninterruptibly(); }");
+    Result result = run("default", "-Dmillrace.hang.seconds=10");
+    assertThat(result.exitCode).isEqualTo(1);
+    assertThat(result.output).contains("OneTest#hangs", "It hangs");
   }
 
   @Test
