@@ -233,11 +233,12 @@ final class TopicQueue {
     useless.forEach(queue -> queue.close(replaced));
   }
 
-  /// Makes new queues continue the sequence numbers of earlier queues with the same topic id.
+  /// Makes new queues continue the sequence numbers of earlier queues for the same log. That has a
+  /// new topic id if it was renamed and got this name back.
   @GuardedBy("lock")
   private void succeedFormer(Partitions now, ClientException replaced) {
     for (Partitions each : former) {
-      if (each.topic.id().equals(now.topic.id())) {
+      if (each.topic.id().hasSameOrigin(now.topic.id())) {
         for (int i = 0; i < Math.min(each.queues.size(), now.queues.size()); i++) {
           now.queues.get(i).continueFrom(each.queues.get(i), replaced);
         }
