@@ -12,7 +12,10 @@ import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.segment.EndMarker;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,22 +44,25 @@ public final class UndeletedTransactions implements PartitionListener {
 
   private static void noteRenamed(LedPartition partition, Topics topics) {
     int renamedEpoch = topics.renamedEpoch(partition.topicId());
-    int otherNamesEpoch = 0;
     int withoutAlias = 0;
-    // Deletions are kept for longer than any client retries a batch.
+    // By the epoch at which a name ended. Deletions are kept for longer than clients retry a batch.
+    NavigableMap<Integer, Boolean> hadThisName = new TreeMap<>(Map.of(Integer.MAX_VALUE, false));
     for (Deletion each : topics.trash().deletionsOf(partition.topicId())) {
       int epoch = each.key().returnEpoch();
-      boolean hadThisName = each.key().name().equals(partition.name().topic());
-      if (hadThisName && epoch <= renamedEpoch) {
-        otherNamesEpoch = epoch;
-      } else if (!hadThisName && epoch > renamedEpoch) {
+      boolean isThisName = each.key().name().equals(partition.name().topic());
+      if (epoch <= renamedEpoch) {
+        hadThisName.put(epoch, isThisName);
+      } else if (!isThisName) {
         withoutAlias = epoch;
       }
     }
     if (withoutAlias > 0) {
       partition.log().noteRenamed(withoutAlias); // An earlier version has renamed the topic.
     } else if (renamedEpoch > 0) {
-      partition.log().noteRenamed(otherNamesEpoch, renamedEpoch);
+      partition
+          .log()
+          .noteRenamed(
+              renamedEpoch, epoch -> hadThisName.tailMap(epoch, false).values().iterator().next());
     }
   }
 

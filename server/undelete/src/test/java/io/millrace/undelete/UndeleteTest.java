@@ -567,6 +567,34 @@ final class UndeleteTest {
     }
   }
 
+  /// @param names those that the topic has in turn
+  /// @param first the index of the name that gets the first record; the last name gets the second
+  @ParameterizedTest
+  @CsvSource({"aba, 0", "aba, 1", "abab, 0"})
+  void equalTimestampsAreNoRetriesAfterSeveralRenames(String names, int first) {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            Instant day = Instant.ofEpochMilli(scenario.cluster.node(1).host().clock().wallMs());
+            NewRecord<String, String> record =
+                NewRecord.<String, String>of("key", "v").withTime(day);
+            String name = "a";
+            fill(client, name, 3);
+            for (int i = 1; i < names.length(); i++) {
+              if (i == first + 1) {
+                client.topic(name).send(record);
+              }
+              topics.delete(name);
+              topics.undelete(name, names.substring(i, i + 1));
+              name = names.substring(i, i + 1);
+            }
+            client.topic(name).send(record);
+            assertThat(read(client, name)).hasSize(2);
+          });
+    }
+  }
+
   /// Its sequence numbers begin at 0 again, like those of the records that the topic has.
   @ParameterizedTest
   @ValueSource(ints = {1, 8})

@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -345,12 +346,9 @@ public final class PartitionLog {
 
   /// Like [#noteRenamed(int)], for a topic that its former names cannot reach.
   ///
-  /// @param otherNamesEpoch the epoch from which it had only other names
-  public void noteRenamed(int otherNamesEpoch, int leaderEpoch) {
-    var renaming =
-        new Renaming(
-            endOffsetForEpoch(otherNamesEpoch - 1).endOffset(),
-            endOffsetForEpoch(leaderEpoch - 1).endOffset());
+  /// @param hadThisName selects the earlier epochs in which it had its present name too
+  public void noteRenamed(int leaderEpoch, IntPredicate hadThisName) {
+    var renaming = new Renaming.WithNewId(leaderEpoch, hadThisName);
     guarded.change(state -> state.leadership().noteRenamed(renaming));
   }
 

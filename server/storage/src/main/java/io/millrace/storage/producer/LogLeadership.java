@@ -82,7 +82,7 @@ public final class LogLeadership {
   }
 
   public void noteRenamed(long offset) {
-    noteRenamed(new Renaming(Renaming.NEVER, offset));
+    noteRenamed(new Renaming.WithSameId(offset));
   }
 
   public void noteRenamed(Renaming known) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// added last counts exactly and evicts an eighth. So the amortised cost per new entry is constant.
 public final class ProducerBudget {
   /// The heap that an entry takes.
-  static final int ENTRY_BYTES = 240;
+  static final int ENTRY_BYTES = 280;
 
   private static final Logger LOG = LoggerFactory.getLogger(ProducerBudget.class);
   private static final long REMINDER_MS = 60_000;

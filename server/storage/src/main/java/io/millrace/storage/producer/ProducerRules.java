@@ -43,7 +43,7 @@ public final class ProducerRules {
       Renaming renaming = leadership.renaming();
       if (renaming != null && renaming.isRestart(state, batch, slot)) {
         checkTransaction(producers, state, batch, guard);
-        return asFirst(batch, leadership);
+        return afterRename(batch, leadership);
       }
       if (slot >= 0) {
         return slot;
@@ -61,7 +61,17 @@ public final class ProducerRules {
     }
     checkTransaction(producers, state, batch, guard);
     if (state == null) {
-      return asFirst(batch, leadership);
+      if (batch.baseSequence() != 0 && !batch.isTransactional() && leadership.tryHoldBack(batch)) {
+        // Not OUT_OF_ORDER_SEQUENCE_NUMBER, which clients interpret as lost records.
+        throw new InvalidBatchException(
+            ErrorCode.NOT_ENOUGH_REPLICAS,
+            "the leader has changed, and producer "
+                + batch.producerId()
+                + ", which is not known here, may have sent batches before sequence "
+                + batch.baseSequence()
+                + " to the previous leader; a retry will be accepted");
+      }
+      return NEW;
     }
     if (!state.isNext(epoch, batch.baseSequence())) {
       if (leadership.mayFollowCut(state, batch)) {
@@ -83,16 +93,13 @@ public final class ProducerRules {
     return NEW;
   }
 
-  private static int asFirst(BatchCursor batch, LogLeadership leadership) {
-    if (batch.baseSequence() != 0 && !batch.isTransactional() && leadership.tryHoldBack(batch)) {
-      // Not OUT_OF_ORDER_SEQUENCE_NUMBER, which clients interpret as lost records.
+  /// Lets no batch overtake the first one under the new name, which may be on its way elsewhere.
+  private static int afterRename(BatchCursor batch, LogLeadership leadership) {
+    if (batch.baseSequence() != 0 && leadership.tryHoldBackOnce(batch)) {
       throw new InvalidBatchException(
           ErrorCode.NOT_ENOUGH_REPLICAS,
-          "the leader has changed, and producer "
-              + batch.producerId()
-              + ", which is not known here, may have sent batches before sequence "
-              + batch.baseSequence()
-              + " to the previous leader; a retry will be accepted");
+          "the topic was renamed, and producer %d may have sent batches before sequence %d since; a retry will be accepted"
+              .formatted(batch.producerId(), batch.baseSequence()));
     }
     return NEW;
   }

@@ -17,7 +17,8 @@ import java.util.zip.CRC32C;
 /// Kafka keeps only the last batch of a producer there. If the producer retries an earlier one
 /// after a restart, Kafka neither recognises nor accepts it. So a Millrace-specific section
 /// follows, which Kafka's reader ignores. It has the earlier batches of each window, in the order
-/// of the producers, and whether the sequences before them were appended.
+/// of the producers, and whether the sequences before them were appended. A last section, which
+/// earlier versions ignore, has the [ProducerState#origin] of all batches.
 public final class ProducerSnapshot {
   private static final short VERSION = 1;
   private static final int CHECKED_FROM = 6;
@@ -29,6 +30,9 @@ public final class ProducerSnapshot {
 
   /// "MRPW", the beginning of the section with the windows.
   private static final int WINDOWS_MAGIC = 0x4d525057;
+
+  /// "MRPO", the beginning of the section with the origins.
+  private static final int ORIGINS_MAGIC = 0x4d52504f;
 
   private ProducerSnapshot() {}
 
@@ -52,7 +56,9 @@ public final class ProducerSnapshot {
         CHECKED_FROM
             + 4
             + all.size() * (PRODUCER_BYTES + 1 + BATCH_BYTES * (ProducerState.WINDOW - 1))
-            + 4;
+            + 4
+            + 4
+            + all.size() * 8 * ProducerState.WINDOW;
     ByteBuffer out = ByteBuffer.allocate(size);
     out.putShort(VERSION).putInt(0).putInt(all.size());
     for (ProducerState state : all) {
@@ -64,6 +70,12 @@ public final class ProducerSnapshot {
       out.put((byte) (state.isGapless() ? earlier | GAPLESS : earlier));
       for (int i = 0; i < earlier; i++) {
         encodeBatch(state, state.slot(i), out);
+      }
+    }
+    out.putInt(ORIGINS_MAGIC);
+    for (ProducerState state : all) {
+      for (int i = 0; i < state.batchCount(); i++) {
+        out.putLong(state.originAt(state.slot(i)));
       }
     }
     out.flip();
@@ -132,6 +144,7 @@ public final class ProducerSnapshot {
     int windows = in.position() + count * PRODUCER_BYTES;
     ByteBuffer earlier = in.slice(windows, in.limit() - windows);
     boolean hasWindows = earlier.remaining() >= 4 && earlier.getInt() == WINDOWS_MAGIC;
+    ByteBuffer origins = hasWindows ? findOrigins(earlier.slice(), count) : ByteBuffer.allocate(0);
     for (int i = 0; i < count; i++) {
       ProducerState state = new ProducerState(in.getLong(), in.getShort());
       int window = hasWindows ? earlier.get() : 0;
@@ -142,21 +155,36 @@ public final class ProducerSnapshot {
             earlier.getLong(),
             earlier.getInt(),
             earlier.getLong());
+        decodeOrigin(origins, state);
       }
-      decodeLast(in, state);
+      decodeLast(in, origins, state);
       state.restoreGapless((window & GAPLESS) != 0);
       state.seenAt(nowMs);
       states.put(state);
     }
   }
 
-  private static void decodeLast(ByteBuffer in, ProducerState state) {
+  /// Skips the windows. Returns the origins after them, which may be missing.
+  private static ByteBuffer findOrigins(ByteBuffer in, int producers) {
+    for (int i = 0; i < producers; i++) {
+      int batches = in.get() & ~GAPLESS & 0xff;
+      in.position(in.position() + batches * BATCH_BYTES);
+    }
+    return in.remaining() >= 4 && in.getInt() == ORIGINS_MAGIC ? in : ByteBuffer.allocate(0);
+  }
+
+  private static void decodeOrigin(ByteBuffer origins, ProducerState state) {
+    state.setOrigin(origins.hasRemaining() ? origins.getLong() : 0);
+  }
+
+  private static void decodeLast(ByteBuffer in, ByteBuffer origins, ProducerState state) {
     int sequence = in.getInt();
     long offset = in.getLong();
     int delta = in.getInt();
     long timestamp = in.getLong();
     if (offset >= 0) {
       state.add(state.epoch(), sequence, offset, delta, timestamp);
+      decodeOrigin(origins, state);
     }
     state.setLastTimestamp(timestamp);
     state.restoreTransaction(in.getInt(), in.getLong());

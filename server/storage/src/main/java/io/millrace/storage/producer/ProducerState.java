@@ -13,7 +13,7 @@ public final class ProducerState {
 
   static final short NO_EPOCH = RecordBatches.NO_PRODUCER_EPOCH;
   static final int NO_SEQUENCE = RecordBatches.NO_SEQUENCE;
-  private static final int BATCH_ELEMENTS = 3;
+  private static final int BATCH_ELEMENTS = 4;
 
   /// Half of all sequence numbers.
   private static final int MAX_RETRY_DISTANCE = 1 << 30;
@@ -30,9 +30,9 @@ public final class ProducerState {
   /// uses this, because clients choose the timestamps of records.
   private long lastSeenMs;
 
-  /// The window is a ring of `count` batches, with the youngest at `youngest`. A batch takes three
-  /// elements: last offset, timestamp, and last sequence with offset delta. The ring begins with
-  /// space for one batch, which is all that a short-lived producer may ever write.
+  /// The window is a ring of `count` batches, with the youngest at `youngest`. A batch takes four
+  /// elements: last offset, timestamp, last sequence with offset delta, and [#origin]. The ring
+  /// begins with space for one batch, which is all that a short-lived producer may ever write.
   private long[] window = new long[BATCH_ELEMENTS];
 
   private int count;
@@ -139,6 +139,26 @@ public final class ProducerState {
     return window[slot * BATCH_ELEMENTS + 1];
   }
 
+  /// What [Renaming] needs of a batch: the low half of its base timestamp, which is the client's
+  /// even with LogAppendTime, and its leader epoch.
+  static long origin(long baseTimestamp, int leaderEpoch) {
+    return baseTimestamp << 32 | Math.max(0, leaderEpoch);
+  }
+
+  /// 0 if the batch comes from a snapshot of Kafka or of an earlier version.
+  long originAt(int slot) {
+    return window[slot * BATCH_ELEMENTS + 3];
+  }
+
+  int leaderEpochAt(int slot) {
+    return (int) originAt(slot);
+  }
+
+  /// Completes the batch that was added last.
+  void setOrigin(long origin) {
+    window[youngest * BATCH_ELEMENTS + 3] = origin;
+  }
+
   public long firstOffsetAt(int slot) {
     return lastOffsetAt(slot) - offsetDeltaAt(slot);
   }
@@ -240,6 +260,7 @@ public final class ProducerState {
       int slot = slot(i);
       copy.add(
           epoch, lastSequenceAt(slot), lastOffsetAt(slot), offsetDeltaAt(slot), timestampAt(slot));
+      copy.setOrigin(originAt(slot));
     }
     copy.isGapless = isGapless;
     return copy;

@@ -205,6 +205,9 @@ public final class ProducerStates {
         BatchHeader.lastOffset(batch, at),
         BatchHeader.lastOffsetDelta(batch, at),
         BatchHeader.maxTimestamp(batch, at));
+    state.setOrigin(
+        ProducerState.origin(
+            BatchHeader.baseTimestamp(batch, at), BatchHeader.leaderEpoch(batch, at)));
     if (BatchHeader.isTransactional(batch, at)) {
       verifications.end(state.producerId());
       if (!state.isInTransaction()) {

@@ -2,33 +2,60 @@ package io.millrace.storage.producer;
 
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.TimestampType;
+import java.util.function.IntPredicate;
 
 /// Which batches of a log were sent to a former name of its topic. Clients count sequence numbers
-/// by name, so their first batches under the present name can look like retries of those.
-///
-/// @param certainFrom the offset from which `renamedAt` tells the name to which a batch was sent
-/// @param renamedAt the offset at which the topic got its present name
-public record Renaming(long certainFrom, long renamedAt) {
-  /// For `certainFrom` if the topic has kept its id, by which the former name still reaches it.
-  public static final long NEVER = Long.MAX_VALUE;
-
-  /// Whether a batch only looks like a duplicate.
+/// by name, so their first batches under the present name can look like retries of those, or like
+/// their successors.
+public sealed interface Renaming {
+  /// Whether the remembered batches of a producer say nothing about this one.
   ///
   /// @param slot of the remembered batch with the same sequence numbers, or -1
-  boolean isRestart(ProducerState state, BatchCursor batch, int slot) {
-    if (batch.producerEpoch() != state.epoch() || batch.baseSequence() > state.lastSequence()) {
-      return false;
+  boolean isRestart(ProducerState state, BatchCursor batch, int slot);
+
+  /// The former names cannot reach the topic, so the leader epoch of a batch tells its name.
+  ///
+  /// @param renamedEpoch the first epoch under the present name
+  /// @param hadThisName selects the earlier epochs in which the topic had that name too
+  record WithNewId(int renamedEpoch, IntPredicate hadThisName) implements Renaming {
+    @Override
+    public boolean isRestart(ProducerState state, BatchCursor batch, int slot) {
+      if (batch.producerEpoch() != state.epoch() || state.batchCount() == 0) {
+        return false;
+      }
+      int nearest = batch.baseSequence() > state.lastSequence() ? state.batchCount() - 1 : 0;
+      int epoch = state.leaderEpochAt(slot >= 0 ? slot : state.slot(nearest));
+      // A client may have kept its count for this name, or begun again.
+      return epoch < renamedEpoch && !(hadThisName.test(epoch) && isRetry(state, batch, slot));
     }
-    long offset = state.firstOffsetAt(slot >= 0 ? slot : state.slot(0));
-    if (offset >= certainFrom) {
-      return offset < renamedAt;
+
+    private static boolean isRetry(ProducerState state, BatchCursor batch, int slot) {
+      return (slot >= 0 && batch.timestampType() == TimestampType.LOG_APPEND_TIME)
+          ? state.originAt(slot)
+              == ProducerState.origin(batch.baseTimestamp(), state.leaderEpochAt(slot))
+          : isSame(state, batch, slot);
     }
-    if (slot >= 0 && state.timestampAt(slot) == batch.maxTimestamp()) {
-      return false;
+  }
+
+  /// An earlier version has renamed the topic, and the former name still reaches it by its id.
+  ///
+  /// @param renamedAt the offset at which the topic got its present name
+  record WithSameId(long renamedAt) implements Renaming {
+    @Override
+    public boolean isRestart(ProducerState state, BatchCursor batch, int slot) {
+      if (batch.producerEpoch() != state.epoch()
+          || batch.baseSequence() > state.lastSequence()
+          || isSame(state, batch, slot)) {
+        return false;
+      }
+      return state.firstOffsetAt(slot >= 0 ? slot : state.slot(0)) < renamedAt
+          || (batch.baseSequence() == 0
+              && batch.timestampType() == TimestampType.CREATE_TIME
+              && batch.maxTimestamp() > state.lastTimestamp());
     }
-    return offset < renamedAt
-        || (batch.baseSequence() == 0
-            && batch.timestampType() == TimestampType.CREATE_TIME
-            && batch.maxTimestamp() > state.lastTimestamp());
+  }
+
+  private static boolean isSame(ProducerState state, BatchCursor batch, int slot) {
+    return slot >= 0 && state.timestampAt(slot) == batch.maxTimestamp();
   }
 }

@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.protocol.record.RecordBatches;
 import io.millrace.storage.Fixture;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.LogNames;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProducerTest {
   @TempDir Path path;
@@ -307,37 +310,71 @@ final class ProducerTest {
   @Test
   void theFirstBatchOfALogThatWasEmptyAtTheRenameIsNotRepeated() throws IOException {
     log.beginLeading(3, false);
-    log.noteRenamed(0, 3);
+    log.noteRenamed(3, _ -> false);
     assertThat(appendIn(3, sentAt(0, 1000)).duplicate()).isFalse();
     assertThat(appendIn(3, sentAt(0, 1000)).duplicate()).isTrue();
   }
 
-  @Test
-  void afterARenameTheSecondBatchDoesNotOvertakeTheFirst() throws IOException {
+  /// The sequence number is before, in, right after and far after those of the former name.
+  @ParameterizedTest
+  @ValueSource(ints = {2, 18, 20, 30})
+  void afterARenameNoBatchOvertakesTheFirst(int sequence) throws IOException {
     appendTen();
-    log.beginLeading(3, true);
-    log.noteRenamed(0, 3);
-    assertThatThrownBy(() -> appendIn(3, sentAt(2, 1000)))
+    log.beginLeading(3, false);
+    log.noteRenamed(3, _ -> false);
+    assertThatThrownBy(() -> appendIn(3, sentAt(sequence, 1000)))
         .isInstanceOfSatisfying(
             InvalidBatchException.class,
             e -> assertThat(e.errorCode()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS));
-    assertThat(appendIn(3, sentAt(0, 1000)).baseOffset()).isEqualTo(20);
-    assertThat(appendIn(3, sentAt(2, 1000)).baseOffset()).isEqualTo(22);
+    for (int each = 0; each <= sequence; each += 2) {
+      assertThat(appendIn(3, sentAt(each, 1000)).baseOffset()).isEqualTo(20 + each);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "3, true"})
+  void theNameOfABatchIsKnownWhenTheLogHasLostIt(int epoch, boolean isRetry) throws IOException {
+    appendIn(epoch, sentAt(0, 1000));
+    appendIn(epoch, sentAt(2, 1000));
+    log.beginLeading(4, false);
+    log.noteCommitted(4);
+    assertThat(log.advanceLogStartOffset(4)).isEqualTo(4);
+    reopen();
+    log.beginLeading(5, false);
+    log.noteRenamed(3, _ -> false);
+    assertThat(appendIn(5, sentAt(0, 1000)).duplicate()).isEqualTo(isRetry);
   }
 
   /// The topic has its first name in the epochs 0 and 2, and another one in between.
   @ParameterizedTest
   @CsvSource({"0, true", "1, false"})
   void onlyABatchThatWasSentToThisNameCanBeRetried(int epoch, boolean isRetry) throws IOException {
-    for (int each = 0; each < 2; each++) {
-      log.beginLeading(each, false);
-      if (each == epoch) {
-        appendIn(each, sentAt(0, 1000));
-      }
-    }
+    appendIn(epoch, sentAt(0, 1000));
     log.beginLeading(2, false);
-    log.noteRenamed(1, 2);
+    log.noteRenamed(2, each -> each == 0);
     assertThat(appendIn(2, sentAt(0, 1000)).duplicate()).isEqualTo(isRetry);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, true", "1001, false"})
+  void withLogAppendTimeTheClientsTimestampTellsARetry(long timestamp, boolean isRetry) {
+    ByteBuffer first = sentAt(0, 1000);
+    appendedAt(5000, first);
+    ProducerStates written = new ProducerStates(1);
+    written.add(first, 0, 0);
+    ProducerStates read = new ProducerStates(1);
+    assertThat(ProducerSnapshot.read(ProducerSnapshot.encode(written), read, 0)).isTrue();
+
+    Renaming back = new Renaming.WithNewId(2, each -> each == 0);
+    BatchCursor second = appendedAt(6000, sentAt(0, timestamp));
+    assertThat(back.isRestart(read.all().iterator().next(), second, 0)).isEqualTo(!isRetry);
+  }
+
+  private static BatchCursor appendedAt(long timeMs, ByteBuffer bytes) {
+    BatchCursor batch = RecordBatches.over(bytes);
+    assertThat(batch.next()).isTrue();
+    batch.setLogAppendTime(timeMs);
+    return batch;
   }
 
   private AppendResult appendIn(int leaderEpoch, ByteBuffer batch) throws IOException {
