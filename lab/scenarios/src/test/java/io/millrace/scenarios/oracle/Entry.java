@@ -49,6 +49,10 @@ public final class Entry {
   /// When the cluster acknowledged or showed it. From then on it has to be readable.
   long dueNanos = NEVER;
 
+  /// The client that has had it acknowledged, with the topic name. It sends in the order of the
+  /// ids.
+  @Nullable Object sender;
+
   boolean isTransactional;
 
   /// The records from this id on were sent after the marker of its transaction was written.

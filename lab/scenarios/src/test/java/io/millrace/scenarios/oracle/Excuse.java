@@ -32,8 +32,8 @@ public enum Excuse {
   /// A restore to a time has warned of compaction, and the record's key was written after that
   /// time.
   COMPACTED_BEFORE_RESTORE,
-  /// A table or a mirror has a record twice, and its first offset is reported as lost. The log then
-  /// takes the producer's retry for a new record.
+  /// A table or a mirror has a record twice, or a topic has it late, and its first offset is
+  /// reported as lost. The log then takes the producer's retry for a new record.
   RETRY_AFTER_LOSS,
   /// A table has passed the record after `backup skip-lost` had named it. Its object has returned
   /// since.

@@ -214,6 +214,14 @@ final class ExcusesTest {
       case RETRY_AFTER_LOSS ->
           List.of(
               new Case(
+                  "topic",
+                  "has overtaken",
+                  (history, hasBug) -> {
+                    history.writeAt(23, 21);
+                    history.reportLost("keyed0", hasBug ? 22 : 20);
+                    history.without().settle();
+                  }),
+              new Case(
                   "table",
                   "twice",
                   (history, hasBug) -> {

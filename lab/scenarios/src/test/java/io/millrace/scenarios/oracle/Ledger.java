@@ -196,6 +196,12 @@ public final class Ledger {
     }
   }
 
+  /// The same for a record that must follow those which its client has sent to that name before.
+  public void acknowledge(Entry entry, Receipt receipt, Object client) {
+    entry.sender = List.of(client, receipt.topic());
+    acknowledge(entry, receipt);
+  }
+
   /// Notes the offset of a record, whose transaction may still be aborted.
   public void locate(Entry entry, Receipt receipt) {
     if (isInItsTopic(entry)) {

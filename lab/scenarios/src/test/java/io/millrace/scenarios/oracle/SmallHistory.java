@@ -68,6 +68,15 @@ final class SmallHistory {
     return other;
   }
 
+  /// Acknowledges records of one client, which sends them in this order of offsets.
+  void writeAt(long... offsets) {
+    for (long offset : offsets) {
+      Entry entry = append(offset, "w" + offset);
+      entry.sender = this;
+      entry.dueNanos = nanos;
+    }
+  }
+
   /// Sends a record that may or may not be in the log.
   void sendWithoutResponse(String key) {
     var _ = send(topic, key);

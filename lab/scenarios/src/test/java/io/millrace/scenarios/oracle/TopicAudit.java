@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 ///
 /// - An acknowledged record is there, unless it has an [Excuse].
 /// - An aborted or trimmed record is not, and no value outlives a later one or its tombstone.
-/// - Records are unchanged, in order, and at the offsets that were acknowledged.
+/// - Records are unchanged, at the offsets that were acknowledged, and in the order of sending.
 public final class TopicAudit {
   private static final String NAME = "topic";
 
@@ -63,6 +63,26 @@ public final class TopicAudit {
       topic.place(entry, record.partition(), record.offset());
       newest.put(slot(entry), entry);
       firstOffsets.merge(record.partition(), record.offset(), Math::min);
+    }
+  }
+
+  private void checkOrder() {
+    Map<List<Object>, Entry> latest = new HashMap<>();
+    for (Entry entry : present) {
+      if (entry.sender != null) {
+        Entry last =
+            latest.merge(
+                List.of(entry.sender, entry.partition), entry, (a, b) -> a.id > b.id ? a : b);
+        if (last != entry) {
+          ledger
+              .excuses()
+              .require(
+                  NAME,
+                  entry.id,
+                  topic.retryBehind(entry, last),
+                  () -> "%s has overtaken %s".formatted(last, entry));
+        }
+      }
     }
   }
 
@@ -116,6 +136,7 @@ public final class TopicAudit {
 
   /// Checks what the cluster had promised before a time.
   private void check(long horizonNanos, RestoreNotes notes) {
+    checkOrder();
     for (Entry entry : topic.entries) {
       if (present.contains(entry)) {
         checkPresent(entry, horizonNanos);

@@ -400,6 +400,13 @@ public final class TopicLedger {
     return isReportedLost(entry, offset) ? Optional.of(Excuse.RETRY_AFTER_LOSS) : Optional.empty();
   }
 
+  /// The excuse for a record behind one that was sent later: its first copy may be lost.
+  Optional<Excuse> retryBehind(Entry entry, Entry later) {
+    return hasLostFreeOffset(entry, new Span(entry.sentNanos, 0, later.offset))
+        ? Optional.of(Excuse.RETRY_AFTER_LOSS)
+        : Optional.empty();
+  }
+
   private LongStream lostOffsets(Entry entry, Span span) {
     return losses(entry).flatMapToLong(each -> each.within(span));
   }

@@ -79,7 +79,7 @@ enum PlantedBug {
   LEAVES_A_LOST_MARKER_OUT(
       "io.millrace.storage.repair.LostMarkers", "hasAnyIn", Instead.ANSWERS_FALSE),
   TAKES_A_NEW_NAME_FOR_A_RETRY(
-      "io.millrace.storage.producer.Renaming", "isRestart", Instead.ANSWERS_FALSE);
+      "io.millrace.storage.producer.Renaming$WithNewId", "isRestart", Instead.ANSWERS_FALSE);
 
   private final @Nullable Omission omission;
 

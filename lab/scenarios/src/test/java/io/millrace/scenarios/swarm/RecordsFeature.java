@@ -102,7 +102,8 @@ final class RecordsFeature implements Feature {
             client
                 .topic(topic)
                 .sendAsync(
-                    toRecord(topic, entry), (receipt, _) -> acknowledge(host, entry, receipt));
+                    toRecord(topic, entry),
+                    (receipt, _) -> acknowledge(host, client, entry, receipt));
           }
         }
         host.clock().sleep(dice.millis(0, 100));
@@ -110,9 +111,10 @@ final class RecordsFeature implements Feature {
     }
   }
 
-  private void acknowledge(SimulatedHost host, Entry entry, @Nullable Receipt receipt) {
+  private void acknowledge(
+      SimulatedHost host, Client client, Entry entry, @Nullable Receipt receipt) {
     if (receipt != null) {
-      Calls.judge(host, () -> world.ledger().acknowledge(entry, receipt));
+      Calls.judge(host, () -> world.ledger().acknowledge(entry, receipt, client));
     }
   }
 
@@ -168,7 +170,7 @@ final class RecordsFeature implements Feature {
       throw new AssertionError("a transaction failed in a way that no fault explains", e);
     }
     for (int i = 0; i < together.size(); i++) {
-      world.ledger().acknowledge(together.get(i), receipts.get(i).join());
+      world.ledger().acknowledge(together.get(i), receipts.get(i).join(), client);
     }
   }
 
