@@ -1,10 +1,15 @@
 package io.millrace.runner;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.HotSpotDiagnosticMXBean.ThreadDumpFormat;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -129,19 +134,28 @@ public final class TestJvm implements TestExecutionListener {
   }
 
   private void hang(List<TestIdentifier> tests) {
-    Thread.getAllStackTraces()
-        .forEach(
-            (thread, frames) -> {
-              log.println(thread);
-              Stream.of(frames).forEach(frame -> log.println("\tat " + frame));
-            });
+    printThreads();
     String reason =
-        "It hangs: no test has begun or ended for %d s beyond its timeout. The log shows all threads"
+        "It hangs: no test has begun or ended for %d s beyond its timeout. The log shows the threads"
             .formatted(Watchdog.GRACE.toSeconds());
     tests.forEach(test -> fail(0, name(test), reason));
     // A shutdown hook may wait for what hangs.
     ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     Runtime.getRuntime().halt(TEST_FAILED);
+  }
+
+  /// `Thread.getAllStackTraces` would leave out the virtual threads.
+  private void printThreads() {
+    try {
+      Path file = Files.createTempFile("threads", ".txt");
+      Files.delete(file);
+      ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+          .dumpThreads(file.toAbsolutePath().toString(), ThreadDumpFormat.TEXT_PLAIN);
+      log.println(Files.readString(file));
+      Files.delete(file);
+    } catch (IOException e) {
+      log.println("The threads cannot be printed: " + e);
+    }
   }
 
   /// JUnit does not see an assertion that fails in a thread that a test has started. Other
