@@ -17,7 +17,7 @@ final class EarlierProducers {
   private static final int MAX_PRODUCERS = 1_000;
 
   /// The most that one producer takes in a response.
-  private static final int PRODUCER_BYTES = 200;
+  private static final int PRODUCER_BYTES = 250;
 
   private EarlierProducers() {}
 
