@@ -28,7 +28,7 @@ final class FirstBatches {
   boolean admits(BatchCursor header, ForwardedBatch batch, Deadline deadline)
       throws InterruptedException {
     if (!header.hasProducerId()
-        || batch.copy().partition().log().hasProducer(header.producerId())) {
+        || batch.copy().partition().log().knowsSequenceOf(header.producerId())) {
       return true;
     }
     Key key = new Key(batch.copy().name(), header.producerId(), header.producerEpoch());

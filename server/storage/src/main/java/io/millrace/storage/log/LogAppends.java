@@ -13,6 +13,7 @@ import io.millrace.storage.producer.VerificationGuard;
 import io.millrace.storage.segment.EndMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /// Appends batches that [AppendRules] has accepted. Checks what depends on the leader epoch and on
 /// the last batch of the producer, assigns the offsets, and writes the batches.
@@ -26,9 +27,15 @@ final class LogAppends {
     state.leadership().check(leaderEpoch);
     boolean isLogAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
     if (batch.hasProducerId()) {
+      var original =
+          ProducerRules.findUnderEarlierName(state.producers(), batch, state.leadership());
+      if (original != null) {
+        return duplicate(state, original.state(), original.slot(), isLogAppendTime);
+      }
       int slot = ProducerRules.checkClient(state.producers(), batch, guard, state.leadership());
       if (slot != ProducerRules.NEW) {
-        return duplicate(state, batch.producerId(), slot, isLogAppendTime);
+        ProducerState producer = Objects.requireNonNull(state.producers().get(batch.producerId()));
+        return duplicate(state, producer, slot, isLogAppendTime);
       }
     }
     state.reserve().admit(DiskReserve.Use.PRODUCED);
@@ -39,11 +46,7 @@ final class LogAppends {
   }
 
   private static AppendResult duplicate(
-      LogState state, long producerId, int slot, boolean isLogAppendTime) {
-    ProducerState producer = state.producers().get(producerId);
-    if (producer == null) {
-      throw new IllegalStateException("producer " + producerId + " has no state");
-    }
+      LogState state, ProducerState producer, int slot, boolean isLogAppendTime) {
     if (slot == ProducerRules.BEFORE_WINDOW) {
       long before = producer.firstOffsetAt(producer.slot(0)) - 1;
       return new AppendResult(AppendResult.FORGOTTEN, before, -1, state.startOffset(), true);

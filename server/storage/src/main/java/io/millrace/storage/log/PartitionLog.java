@@ -348,7 +348,10 @@ public final class PartitionLog {
   ///
   /// @param hadThisName selects the earlier epochs in which it had its present name too
   public void noteRenamed(int leaderEpoch, IntPredicate hadThisName) {
-    var renaming = new Renaming.WithNewId(leaderEpoch, hadThisName);
+    var earlier =
+        ProducersOfName.find(
+            new StartSnapshot(home, path, guarded), view.epochs().entries(), hadThisName);
+    var renaming = new Renaming.WithNewId(leaderEpoch, hadThisName, earlier);
     guarded.change(state -> state.leadership().noteRenamed(renaming));
   }
 
@@ -524,6 +527,15 @@ public final class PartitionLog {
   /// Whether the log has state for this producer.
   public boolean hasProducer(long producerId) {
     return guarded.ask(state -> state.producers().get(producerId) != null);
+  }
+
+  /// Whether the log can tell that a batch of this producer is out of order.
+  public boolean knowsSequenceOf(long producerId) {
+    return guarded.ask(
+        state -> {
+          ProducerState producer = state.producers().get(producerId);
+          return producer != null && !state.leadership().isOutdated(producer);
+        });
   }
 
   /// See [ProducerBudget]. Takes no lock.

@@ -89,6 +89,11 @@ public final class LogLeadership {
     renaming = known;
   }
 
+  /// Whether a producer's state tells nothing of its next batch, because the topic was renamed.
+  public boolean isOutdated(ProducerState state) {
+    return renaming instanceof Renaming.WithNewId renamed && renamed.isOutdated(state);
+  }
+
   @Nullable Renaming renaming() {
     return renaming;
   }
@@ -121,6 +126,9 @@ public final class LogLeadership {
     if (heldBack.remove(first)) {
       return false;
     }
+    // Later batches may come right behind this one, and must not pass while it is rejected.
+    heldBack.removeIf(
+        each -> each.producerId == first.producerId && each.baseSequence > first.baseSequence);
     heldBack.add(first);
     if (heldBack.size() > MAX_HELD_BACK) {
       heldBack.removeFirst();

@@ -43,7 +43,8 @@ public final class ProducerRules {
       Renaming renaming = leadership.renaming();
       if (renaming != null && renaming.isRestart(state, batch, slot)) {
         checkTransaction(producers, state, batch, guard);
-        return afterRename(batch, leadership);
+        holdBackAfterRename(batch, leadership);
+        return NEW;
       }
       if (slot >= 0) {
         return slot;
@@ -93,15 +94,44 @@ public final class ProducerRules {
     return NEW;
   }
 
+  /// The batch of which another one is the retry.
+  ///
+  /// @param slot in `state`, or [#BEFORE_WINDOW]
+  public record Original(ProducerState state, int slot) {}
+
+  /// Finds the original of a batch among those that a topic got when it had its name before.
+  public static @Nullable Original findUnderEarlierName(
+      ProducerStates producers, BatchCursor batch, LogLeadership leadership) {
+    if (!(leadership.renaming() instanceof Renaming.WithNewId renaming)) {
+      return null;
+    }
+    ProducerState earlier = renaming.earlier().get(batch.producerId());
+    ProducerState present = producers.get(batch.producerId());
+    if (earlier == null || present == null || !renaming.isOutdated(present)) {
+      return null;
+    }
+    short epoch = batch.producerEpoch();
+    int slot = earlier.findDuplicate(epoch, batch.baseSequence(), batch.lastSequence());
+    if (Renaming.WithNewId.isRetry(earlier, batch, slot)) {
+      return new Original(earlier, slot);
+    }
+    if (batch.baseSequence() != 0
+        && earlier.isBeforeWindow(epoch, batch.baseSequence(), batch.lastSequence())) {
+      // A client that has begun again sends its batch 0 before it retries this one.
+      holdBackAfterRename(batch, leadership);
+      return new Original(earlier, BEFORE_WINDOW);
+    }
+    return null;
+  }
+
   /// Lets no batch overtake the first one under the new name, which may be on its way elsewhere.
-  private static int afterRename(BatchCursor batch, LogLeadership leadership) {
+  private static void holdBackAfterRename(BatchCursor batch, LogLeadership leadership) {
     if (batch.baseSequence() != 0 && leadership.tryHoldBackOnce(batch)) {
       throw new InvalidBatchException(
           ErrorCode.NOT_ENOUGH_REPLICAS,
           "the topic was renamed, and producer %d may have sent batches before sequence %d since; a retry will be accepted"
               .formatted(batch.producerId(), batch.baseSequence()));
     }
-    return NEW;
   }
 
   private static int afterCut(BatchCursor batch, LogLeadership leadership) {

@@ -154,6 +154,11 @@ public final class ProducerState {
     return (int) originAt(slot);
   }
 
+  /// The leader epoch of the last batch, of which there must be one.
+  public int lastLeaderEpoch() {
+    return leaderEpochAt(youngest);
+  }
+
   /// Completes the batch that was added last.
   void setOrigin(long origin) {
     window[youngest * BATCH_ELEMENTS + 3] = origin;

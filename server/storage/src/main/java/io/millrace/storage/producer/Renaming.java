@@ -2,6 +2,7 @@ package io.millrace.storage.producer;
 
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.TimestampType;
+import java.util.Map;
 import java.util.function.IntPredicate;
 
 /// Which batches of a log were sent to a former name of its topic. Clients count sequence numbers
@@ -17,7 +18,14 @@ public sealed interface Renaming {
   ///
   /// @param renamedEpoch the first epoch under the present name
   /// @param hadThisName selects the earlier epochs in which the topic had that name too
-  record WithNewId(int renamedEpoch, IntPredicate hadThisName) implements Renaming {
+  /// @param earlier the producers of those epochs, by id
+  record WithNewId(int renamedEpoch, IntPredicate hadThisName, Map<Long, ProducerState> earlier)
+      implements Renaming {
+    /// Whether the last batch of a producer is from before the rename.
+    boolean isOutdated(ProducerState state) {
+      return state.batchCount() > 0 && state.lastLeaderEpoch() < renamedEpoch;
+    }
+
     @Override
     public boolean isRestart(ProducerState state, BatchCursor batch, int slot) {
       if (batch.producerEpoch() != state.epoch() || state.batchCount() == 0) {
@@ -29,7 +37,7 @@ public sealed interface Renaming {
       return epoch < renamedEpoch && !(hadThisName.test(epoch) && isRetry(state, batch, slot));
     }
 
-    private static boolean isRetry(ProducerState state, BatchCursor batch, int slot) {
+    static boolean isRetry(ProducerState state, BatchCursor batch, int slot) {
       return (slot >= 0 && batch.timestampType() == TimestampType.LOG_APPEND_TIME)
           ? state.originAt(slot)
               == ProducerState.origin(batch.baseTimestamp(), state.leaderEpochAt(slot))

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -331,6 +332,17 @@ final class ProducerTest {
     }
   }
 
+  @Test
+  void aBatchThatWasHeldBackDoesNotPassWhileAnEarlierOneIs() throws IOException {
+    log.beginLeading(3, true);
+    for (int sequence : new int[] {6, 4, 6}) {
+      assertThatThrownBy(() -> appendIn(3, sentAt(sequence, 1000)))
+          .hasMessageContaining("a retry will be accepted");
+    }
+    assertThat(appendIn(3, sentAt(4, 1000)).baseOffset()).isZero();
+    assertThat(appendIn(3, sentAt(6, 1000)).baseOffset()).isEqualTo(2);
+  }
+
   @ParameterizedTest
   @CsvSource({"0, false", "3, true"})
   void theNameOfABatchIsKnownWhenTheLogHasLostIt(int epoch, boolean isRetry) throws IOException {
@@ -355,6 +367,26 @@ final class ProducerTest {
     assertThat(appendIn(2, sentAt(0, 1000)).duplicate()).isEqualTo(isRetry);
   }
 
+  @Test
+  void retriesFindTheirOriginalsWhenTheTopicHasItsNameBack() throws IOException {
+    for (int sequence = 0; sequence < 20; sequence += 2) {
+      appendIn(0, sentAt(sequence, 1000));
+    }
+    log.beginLeading(1, false);
+    log.noteRenamed(1, _ -> false);
+    assertThat(appendIn(1, sentAt(0, 1000)).baseOffset()).isEqualTo(20);
+    log.beginLeading(2, false);
+    log.noteRenamed(2, each -> each == 0);
+
+    assertThat(log.knowsSequenceOf(9)).isFalse();
+    assertThatThrownBy(() -> appendIn(2, sentAt(2, 1000))).hasMessageContaining("was renamed");
+    assertThat(appendIn(2, sentAt(2, 1000)).duplicate()).as("before the window").isTrue();
+    assertThat(appendIn(2, sentAt(18, 1000)).baseOffset()).isEqualTo(18);
+    assertThatThrownBy(() -> appendIn(2, sentAt(20, 1000))).hasMessageContaining("was renamed");
+    assertThat(appendIn(2, sentAt(20, 1000)).baseOffset()).isEqualTo(22);
+    assertThat(log.knowsSequenceOf(9)).isTrue();
+  }
+
   @ParameterizedTest
   @CsvSource({"1000, true", "1001, false"})
   void withLogAppendTimeTheClientsTimestampTellsARetry(long timestamp, boolean isRetry) {
@@ -365,7 +397,7 @@ final class ProducerTest {
     ProducerStates read = new ProducerStates(1);
     assertThat(ProducerSnapshot.read(ProducerSnapshot.encode(written), read, 0)).isTrue();
 
-    Renaming back = new Renaming.WithNewId(2, each -> each == 0);
+    Renaming back = new Renaming.WithNewId(2, each -> each == 0, Map.of());
     BatchCursor second = appendedAt(6000, sentAt(0, timestamp));
     assertThat(back.isRestart(read.all().iterator().next(), second, 0)).isEqualTo(!isRetry);
   }

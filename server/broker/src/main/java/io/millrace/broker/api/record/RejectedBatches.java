@@ -123,7 +123,7 @@ final class RejectedBatches {
     return batch.next()
         && isSequenced(batch)
         && hasEarlier(partition, batch)
-        && !log.hasProducer(batch.producerId());
+        && !log.knowsSequenceOf(batch.producerId());
   }
 
   private boolean hasEarlier(PartitionKey partition, BatchCursor batch) {
