@@ -79,41 +79,42 @@
          names it too. -->
     <kafka.version>4.4.0</kafka.version>
 
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- Version 2 has another layout for lambdas, which would change 800 files. -->
     <google-java-format.version>1.37.0</google-java-format.version>
-    <jackson.version>2.22.3</jackson.version>
+    <!-- Not Jackson 3: the released Java API has types of Jackson 2, and Avro and Iceberg need it. -->
+    <jackson.version>2.23.1</jackson.version>
     <avro.version>1.12.2</avro.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <iceberg.version>1.12.0</iceberg.version>
     <parquet.version>1.18.2</parquet.version>
-    <httpcore.version>5.4.4</httpcore.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <httpcore.version>5.5.1</httpcore.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <wire.version>7.2.2</wire.version>
+    <!-- Version 3 needs Jackson 3. -->
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <common-protos.version>2.85.0</common-protos.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <zstd-jni.version>1.5.7-28</zstd-jni.version>
-    <jose4j.version>0.9.6</jose4j.version>
-    <lz4-java.version>1.13.0</lz4-java.version>
-    <snappy-java.version>1.1.10.12</snappy-java.version>
+    <zstd-jni.version>1.6.0-3</zstd-jni.version>
+    <jose4j.version>0.9.7</jose4j.version>
+    <lz4-java.version>1.17.1</lz4-java.version>
+    <snappy-java.version>1.1.10.13</snappy-java.version>
     <junit.version>6.1.3</junit.version>
     <junit.platform.version>${junit.version}</junit.platform.version>
     <assertj.version>3.27.7</assertj.version>
 
-    <surefire.version>3.6.0</surefire.version>
-    <exec.version>3.6.4</exec.version>
+    <surefire.version>3.7.0</surefire.version>
+    <exec.version>3.8.1</exec.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
 
-    <!-- The JDK that Maven runs on, if it is new enough, otherwise one that is looked for. -->
-    <toolchain.jdk.mode>IfMatch</toolchain.jdk.mode>
-    <!-- Without a toolchain, plugins would take the first java on the PATH. -->
+    <!-- Otherwise plugins would take the first java on the PATH. -->
     <java.executable>${java.home}/bin/java</java.executable>
     <javadoc.executable>${java.home}/bin/javadoc</javadoc.executable>
     <!-- Skips the API reference, which module test builds. -->
@@ -565,15 +566,25 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
         <executions>
           <execution>
             <goals>
-              <goal>select-jdk-toolchain</goal>
+              <goal>enforce</goal>
             </goals>
             <configuration>
-              <version>[25,)</version>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Millrace needs JDK 25 or newer, and Maven runs on ${java.version}. Set JAVA_HOME to a newer JDK.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Millrace needs Maven 3.10 or newer, and this is ${maven.version}. Put a newer mvn first on the PATH.</message>
+                </requireMavenVersion>
+              </rules>
             </configuration>
           </execution>
         </executions>
@@ -612,33 +623,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- Maven on an older JDK starts a compiler of the newer one for each module. That takes longer than
-           one that stays. -->
-      <id>older-jdk</id>
-      <activation>
-        <jdk>(,25)</jdk>
-      </activation>
-      <properties>
-        <java.executable>java</java.executable>
-        <javadoc.executable>javadoc</javadoc.executable>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <fork>true</fork>
-              <compilerArgs combine.children="append">
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-              </compilerArgs>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <!-- `mvn -N validate -Dformat=apply` formats the sources. It needs no build. -->
       <id>format</id>

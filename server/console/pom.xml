@@ -42,7 +42,7 @@
       <!-- Compares two versions of a schema. -->
       <groupId>org.webjars.npm</groupId>
       <artifactId>diff</artifactId>
-      <version>5.1.0</version>
+      <version>8.0.4</version>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -52,7 +52,7 @@
       <!-- The compiler needs the types in Parquet's other signatures. -->
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-client-api</artifactId>
-      <version>3.4.1</version>
+      <version>3.5.0</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>

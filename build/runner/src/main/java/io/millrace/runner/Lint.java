@@ -32,7 +32,9 @@ public final class Lint {
           "-XDcompilePolicy=simple",
           "--should-stop=ifError=FLOW",
           "-XDaddTypeAnnotationsToSymbol=true",
-          "-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:UnusedVariable:ERROR");
+          "-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:UnusedVariable:ERROR"
+              // The first asks for Guava's types, and the second is a matter of style.
+              + " -Xep:MixedMutabilityReturnType:OFF -Xep:IfChainToSwitch:OFF");
 
   private Lint() {}
 

@@ -42,8 +42,7 @@ public final class KafkaJs {
                   "--no-fund"))
           .orFail();
     } catch (IOException e) {
-      throw new IllegalStateException(
-          "KafkaJS is not installed; npm is needed for that: apt-get install nodejs npm", e);
+      throw new IllegalStateException("npm could not install KafkaJS; it needs Node.js 26", e);
     }
     return folder.resolve(program);
   }

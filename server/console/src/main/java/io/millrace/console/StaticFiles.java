@@ -23,7 +23,7 @@ final class StaticFiles {
       Map.of(
           "/uplot.js", List.of("uplot", "dist/uPlot.esm.js"),
           "/uplot.css", List.of("uplot", "dist/uPlot.min.css"),
-          "/diff.js", List.of("diff", "lib/index.mjs"));
+          "/diff.js", List.of("diff", "dist/diff.min.js"));
 
   private static final Map<String, String> CONTENT_TYPES =
       Map.of(

@@ -53,7 +53,9 @@ function subjectFacts(subject, head) {
 
 /** Returns the lines of the newer text, with those that were added and removed marked. */
 async function differences(older, newer) {
-  const { diffLines } = await import('./diff.js');
+  // The library's only single-file build exports nothing, and sets a global.
+  await import('./diff.js');
+  const { diffLines } = globalThis.Diff;
   return diffLines(`${older.trimEnd()}\n`, `${newer.trimEnd()}\n`).map(({ added, removed, value }) => {
     const [tag, mark] = added ? ['ins', '+'] : removed ? ['del', '-'] : ['span', ' '];
     return element(tag, {}, value.slice(0, -1).split('\n').map((line) => `${mark} ${line}`).join('\n'));

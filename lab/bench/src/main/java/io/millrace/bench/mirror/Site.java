@@ -53,7 +53,7 @@ final class Site implements AutoCloseable {
     return cluster.bootstrap();
   }
 
-  /// Creates topics `topic0` and so on, with a record in each partition.
+  /// Creates topics "topic0" and so on, with a record in each partition.
   List<TopicPartition> create(int topics, int partitionsEach) throws Exception {
     List<String> names = IntStream.range(0, topics).mapToObj(i -> "topic" + i).toList();
     admin
