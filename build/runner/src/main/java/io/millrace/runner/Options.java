@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /// The command line, as `build/test` passes it on.
 ///
-/// @param part `default`, `quick`, `checks`, `module`, or a tag
+/// @param part "default", "quick", "checks", "module", or a tag
 /// @param modules folders; one that begins with `!` is left out
 /// @param properties they override those of the POMs, and the tests see them
 /// @param limit the time after which the remaining tests are left out
