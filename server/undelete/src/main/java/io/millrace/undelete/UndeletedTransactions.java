@@ -39,7 +39,13 @@ public final class UndeletedTransactions implements PartitionListener {
   @Override
   public void beforeLeading(LedPartition partition) {
     finish(partition);
-    noteRenamed(partition, metadata.committed().topics());
+    Topics topics = metadata.committed().topics();
+    noteRenamed(partition, topics);
+    topics.trash().deletionsOf(partition.topicId()).stream()
+        .mapToInt(each -> each.key().returnEpoch())
+        .filter(epoch -> epoch <= partition.leaderEpoch())
+        .max()
+        .ifPresent(partition.log()::noteUndeleted);
   }
 
   private static void noteRenamed(LedPartition partition, Topics topics) {

@@ -344,6 +344,11 @@ public final class PartitionLog {
     guarded.change(state -> state.leadership().noteRenamed(offset));
   }
 
+  /// Notes the first leader epoch since the topic was undeleted.
+  public void noteUndeleted(int leaderEpoch) {
+    guarded.change(state -> state.leadership().noteUndeleted(leaderEpoch));
+  }
+
   /// Like [#noteRenamed(int)], for a topic that its former names cannot reach.
   ///
   /// @param hadThisName selects the earlier epochs in which it had its present name too

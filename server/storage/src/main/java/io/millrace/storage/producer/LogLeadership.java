@@ -7,7 +7,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.InvalidBatchException;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The leader epoch in which this node leads the partition of a log. After a change of leadership,
@@ -18,7 +18,7 @@ public final class LogLeadership {
   /// default. Only then does it retry the unacknowledged batches.
   private static final Duration RETRY_WINDOW = Duration.ofSeconds(60);
 
-  /// If more batches are held back, the oldest one is forgotten, and then held back once more.
+  /// Further batches are rejected without being noted, until there is room.
   private static final int MAX_HELD_BACK = 1000;
 
   /// The first batch of a producer that this log does not know.
@@ -33,6 +33,9 @@ public final class LogLeadership {
   /// Null if the topic has had no other name.
   private @Nullable Renaming renaming;
 
+  /// The first epoch since the topic was last undeleted; 0 if it never was.
+  private int undeletedEpoch;
+
   /// Whether another cluster assigns the offsets.
   private boolean isMirrored;
 
@@ -43,7 +46,8 @@ public final class LogLeadership {
   /// unacknowledged; null if there was no previous leader.
   private @Nullable Deadline settledAt;
 
-  private final LinkedHashSet<FirstBatch> heldBack = new LinkedHashSet<>();
+  /// With the time from which each may be forgotten to make room.
+  private final LinkedHashMap<FirstBatch, Deadline> heldBack = new LinkedHashMap<>();
 
   public LogLeadership(TopicPartition partition, Clock clock) {
     this.partition = partition;
@@ -94,6 +98,27 @@ public final class LogLeadership {
     return renaming instanceof Renaming.WithNewId renamed && renamed.isOutdated(state);
   }
 
+  public void noteUndeleted(int leaderEpoch) {
+    undeletedEpoch = leaderEpoch;
+  }
+
+  /// Whether a batch is new, whatever its producer's remembered sequence numbers say.
+  ///
+  /// @param slot of the remembered batch with the same sequence numbers, or -1
+  boolean isRestart(ProducerState state, BatchCursor batch, int slot) {
+    if (renaming != null && renaming.isRestart(state, batch, slot)) {
+      return true;
+    }
+    // While the topic was deleted, the producer may have begun again in another one of that name.
+    return state.batchCount() > 0
+        && state.lastLeaderEpoch() < undeletedEpoch
+        && batch.producerEpoch() == state.epoch()
+        && batch.baseSequence() <= state.lastSequence()
+        && (slot >= 0
+            ? !Renaming.WithNewId.isRetry(state, batch, slot)
+            : state.isOlderThan(batch.baseTimestamp()));
+  }
+
   @Nullable Renaming renaming() {
     return renaming;
   }
@@ -123,15 +148,19 @@ public final class LogLeadership {
   boolean tryHoldBackOnce(BatchCursor batch) {
     FirstBatch first =
         new FirstBatch(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
-    if (heldBack.remove(first)) {
+    if (heldBack.remove(first) != null) {
       return false;
     }
     // Later batches may come right behind this one, and must not pass while it is rejected.
-    heldBack.removeIf(
-        each -> each.producerId == first.producerId && each.baseSequence > first.baseSequence);
-    heldBack.add(first);
-    if (heldBack.size() > MAX_HELD_BACK) {
-      heldBack.removeFirst();
+    heldBack
+        .keySet()
+        .removeIf(
+            each -> each.producerId == first.producerId && each.baseSequence > first.baseSequence);
+    if (heldBack.size() == MAX_HELD_BACK && clock.isPast(heldBack.firstEntry().getValue())) {
+      heldBack.pollFirstEntry();
+    }
+    if (heldBack.size() < MAX_HELD_BACK) {
+      heldBack.put(first, clock.deadlineIn(RETRY_WINDOW));
     }
     return true;
   }

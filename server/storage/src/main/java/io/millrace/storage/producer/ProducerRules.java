@@ -40,8 +40,7 @@ public final class ProducerRules {
     short epoch = batch.producerEpoch();
     if (state != null) {
       int slot = state.findDuplicate(epoch, batch.baseSequence(), batch.lastSequence());
-      Renaming renaming = leadership.renaming();
-      if (renaming != null && renaming.isRestart(state, batch, slot)) {
+      if (leadership.isRestart(state, batch, slot)) {
         checkTransaction(producers, state, batch, guard);
         holdBackAfterRename(batch, leadership);
         return NEW;
@@ -116,6 +115,7 @@ public final class ProducerRules {
       return new Original(earlier, slot);
     }
     if (batch.baseSequence() != 0
+        && !earlier.isOlderThan(batch.baseTimestamp())
         && earlier.isBeforeWindow(epoch, batch.baseSequence(), batch.lastSequence())) {
       // A client that has begun again sends its batch 0 before it retries this one.
       holdBackAfterRename(batch, leadership);
@@ -129,7 +129,7 @@ public final class ProducerRules {
     if (batch.baseSequence() != 0 && leadership.tryHoldBackOnce(batch)) {
       throw new InvalidBatchException(
           ErrorCode.NOT_ENOUGH_REPLICAS,
-          "the topic was renamed, and producer %d may have sent batches before sequence %d since; a retry will be accepted"
+          "the topic was renamed or undeleted, and producer %d may have sent batches before sequence %d since; a retry will be accepted"
               .formatted(batch.producerId(), batch.baseSequence()));
     }
   }

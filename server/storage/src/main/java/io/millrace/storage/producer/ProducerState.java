@@ -208,6 +208,16 @@ public final class ProducerState {
     return true;
   }
 
+  /// Whether the timestamps of all remembered batches are below this one.
+  boolean isOlderThan(long timestamp) {
+    for (int i = 0; i < count; i++) {
+      if (timestampAt(slot(i)) >= timestamp) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Stops taking old sequence numbers for retries, until the producer continues in order.
   void noteRestart() {
     mayHaveRestarted = true;

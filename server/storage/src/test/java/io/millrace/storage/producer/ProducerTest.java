@@ -387,6 +387,46 @@ final class ProducerTest {
     assertThat(log.knowsSequenceOf(9)).isTrue();
   }
 
+  /// The producer's batch 0 went to another topic of the same name. The sequence number is before
+  /// or among the remembered ones.
+  @ParameterizedTest
+  @CsvSource({"2, false", "18, false", "2, true", "18, true"})
+  void aProducerMayHaveBegunAgainWhileTheTopicWasDeleted(int sequence, boolean wasRenamed)
+      throws IOException {
+    for (int each = 0; each < 20; each += 2) {
+      appendIn(0, sentAt(each, 1000));
+    }
+    if (wasRenamed) {
+      log.beginLeading(1, false);
+      appendIn(1, ofProducer(10, 0, 0, 2));
+      log.noteRenamed(2, each -> each == 0);
+    }
+    log.beginLeading(2, false);
+    log.noteUndeleted(2);
+    long end = log.logEndOffset();
+
+    assertThat(appendIn(2, sentAt(16, 1000)).baseOffset()).as("a retry").isEqualTo(16);
+    assertThatThrownBy(() -> appendIn(2, sentAt(sequence, 2000))).hasMessageContaining("undeleted");
+    assertThat(appendIn(2, sentAt(sequence, 2000)).baseOffset()).isEqualTo(end);
+    assertThat(appendIn(2, sentAt(sequence, 2000)).duplicate()).isTrue();
+    assertThat(appendIn(2, sentAt(sequence + 2, 2000)).baseOffset()).isEqualTo(end + 2);
+  }
+
+  @Test
+  void moreProducersThanCanBeHeldBackGetTheirTurn() throws IOException {
+    log.beginLeading(0, true);
+    for (int round = 0; round < 4; round++) {
+      for (int producer = 0; producer < 1100; producer++) {
+        try {
+          append(log, ofProducer(producer, 0, 7, 1));
+        } catch (InvalidBatchException e) {
+          assertThat(e.errorCode()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+        }
+      }
+    }
+    assertThat(log.logEndOffset()).isEqualTo(1100);
+  }
+
   @ParameterizedTest
   @CsvSource({"1000, true", "1001, false"})
   void withLogAppendTimeTheClientsTimestampTellsARetry(long timestamp, boolean isRetry) {
