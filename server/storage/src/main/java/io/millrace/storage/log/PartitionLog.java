@@ -354,7 +354,7 @@ public final class PartitionLog {
   /// @param hadThisName selects the earlier epochs in which it had its present name too
   public void noteRenamed(int leaderEpoch, IntPredicate hadThisName) {
     var earlier =
-        ProducersOfName.find(
+        new ProducersOfName(
             new StartSnapshot(home, path, guarded), view.epochs().entries(), hadThisName);
     var renaming = new Renaming.WithNewId(leaderEpoch, hadThisName, earlier);
     guarded.change(state -> state.leadership().noteRenamed(renaming));

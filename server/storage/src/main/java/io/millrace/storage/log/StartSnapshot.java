@@ -64,6 +64,13 @@ record StartSnapshot(LogHome home, Path path, GuardedState guarded) {
     return states;
   }
 
+  /// See [ProducerReplay#runTail].
+  ProducerStates replayTail(long offset, long maxBytes) throws IOException {
+    ProducerStates states = guarded.ask(state -> state.producers().emptyCopy());
+    load(offset, states).runTail(offset, maxBytes);
+    return states;
+  }
+
   private ProducerReplay load(long offset, ProducerStates states) throws IOException {
     List<Segment> segments = guarded.ask(state -> state.segments().toList());
     LogFiles files = LogFiles.listed(disk(), path);

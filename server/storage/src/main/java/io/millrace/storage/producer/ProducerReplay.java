@@ -69,7 +69,30 @@ public final class ProducerReplay {
 
   /// Like [#run], for the batches that begin below `end`.
   public void runUpTo(long end, Sink sink) throws IOException {
-    long from = Math.max(0, snapshotOffset);
+    run(Math.max(0, snapshotOffset), end, sink);
+  }
+
+  /// Like [#runUpTo], but leaves out all except about the last `maxBytes` of those batches.
+  public void runTail(long end, long maxBytes) throws IOException {
+    long from = 0;
+    double left = (double) maxBytes;
+    for (Segment segment : segments.reversed()) {
+      long next = segment.nextOffset(segment.end());
+      long last = Math.min(end, next);
+      if (last > segment.baseOffset()) {
+        double bytesPerOffset = (double) segment.sizeInBytes() / (next - segment.baseOffset());
+        double bytes = bytesPerOffset * (last - segment.baseOffset());
+        if (bytes > left) {
+          from = last - (long) (left / bytesPerOffset);
+          break;
+        }
+        left -= bytes;
+      }
+    }
+    run(Math.max(from, snapshotOffset), end, (_, _) -> {});
+  }
+
+  private void run(long from, long end, Sink sink) throws IOException {
     for (Segment segment : segments) {
       if (Math.max(from, segment.baseOffset()) < end
           && segment.nextOffset(segment.end()) > from

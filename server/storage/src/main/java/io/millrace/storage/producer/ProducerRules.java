@@ -104,9 +104,12 @@ public final class ProducerRules {
     if (!(leadership.renaming() instanceof Renaming.WithNewId renaming)) {
       return null;
     }
-    ProducerState earlier = renaming.earlier().get(batch.producerId());
     ProducerState present = producers.get(batch.producerId());
-    if (earlier == null || present == null || !renaming.isOutdated(present)) {
+    if (present == null || !renaming.isOutdated(present)) {
+      return null;
+    }
+    ProducerState earlier = renaming.earlier().find(batch.producerId());
+    if (earlier == null) {
       return null;
     }
     short epoch = batch.producerEpoch();

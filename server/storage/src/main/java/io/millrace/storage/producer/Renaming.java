@@ -2,8 +2,8 @@ package io.millrace.storage.producer;
 
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.TimestampType;
-import java.util.Map;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Which batches of a log were sent to a former name of its topic. Clients count sequence numbers
 /// by name, so their first batches under the present name can look like retries of those, or like
@@ -14,12 +14,17 @@ public sealed interface Renaming {
   /// @param slot of the remembered batch with the same sequence numbers, or -1
   boolean isRestart(ProducerState state, BatchCursor batch, int slot);
 
+  /// The producers as they were when the topic last lost its present name.
+  interface EarlierStates {
+    @Nullable ProducerState find(long producerId);
+  }
+
   /// The former names cannot reach the topic, so the leader epoch of a batch tells its name.
   ///
   /// @param renamedEpoch the first epoch under the present name
   /// @param hadThisName selects the earlier epochs in which the topic had that name too
-  /// @param earlier the producers of those epochs, by id
-  record WithNewId(int renamedEpoch, IntPredicate hadThisName, Map<Long, ProducerState> earlier)
+  /// @param earlier the producers of those epochs
+  record WithNewId(int renamedEpoch, IntPredicate hadThisName, EarlierStates earlier)
       implements Renaming {
     /// Whether the last batch of a producer is from before the rename.
     boolean isOutdated(ProducerState state) {

@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -437,7 +436,7 @@ final class ProducerTest {
     ProducerStates read = new ProducerStates(1);
     assertThat(ProducerSnapshot.read(ProducerSnapshot.encode(written), read, 0)).isTrue();
 
-    Renaming back = new Renaming.WithNewId(2, each -> each == 0, Map.of());
+    Renaming back = new Renaming.WithNewId(2, each -> each == 0, _ -> null);
     BatchCursor second = appendedAt(6000, sentAt(0, timestamp));
     assertThat(back.isRestart(read.all().iterator().next(), second, 0)).isEqualTo(!isRetry);
   }
