@@ -25,6 +25,7 @@ final class TrashPart implements Part {
     TrashChannel channel = new TrashChannel(link.channel(), link.clock());
     UndeletedTransactions transactions = new UndeletedTransactions(link.metadata());
     broker.hooks().leadership().add(transactions);
+    broker.hooks().replicas().add(new RenameHolds(link.metadata(), link.clock()));
     markers = new DeletedTopicMarkers(link.metadata(), channel, link.clock());
     broker.hooks().transactionEnds().add(markers);
     upkeep =

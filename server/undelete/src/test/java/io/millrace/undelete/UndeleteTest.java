@@ -102,6 +102,33 @@ final class UndeleteTest {
         ClusterFixture.LIMIT);
   }
 
+  @Test
+  void compactionWaitsForRetriesAfterARename() {
+    try (ClusterFixture scenario = new ClusterFixture(1)) {
+      run(
+          scenario,
+          (client, topics) -> {
+            topics.create(
+                NewTopic.of("a")
+                    .withPartitions(1)
+                    .with("cleanup.policy", "compact")
+                    .with("min.cleanable.dirty.ratio", "0.01")
+                    .with("segment.ms", "1000"));
+            client.topic("a").send("key", "old");
+            topics.delete("a");
+            topics.undelete("a", "b");
+            for (String key : List.of("key", "other")) {
+              scenario.sleep(Duration.ofSeconds(2));
+              client.topic("b").send(key, "new");
+            }
+          });
+      scenario.pass(Duration.ofMinutes(9));
+      run(scenario, (client, _) -> assertThat(read(client, "b")).contains("old"));
+      scenario.pass(Duration.ofMinutes(3));
+      run(scenario, (client, _) -> assertThat(read(client, "b")).containsExactly("new", "new"));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void recordsSettingsAndOffsetsSurvivePowerFailures(int replicas) {
