@@ -7,13 +7,18 @@ import io.millrace.client.internal.access.Machinery;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
+import io.millrace.protocol.record.BatchCursor;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.protocol.record.RecordBatches;
 import io.millrace.replication.HostedPartition;
 import io.millrace.scenarios.oracle.Loss;
 import io.millrace.simulator.SimulatedDisk;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.LogSegments;
+import io.millrace.storage.segment.Segment;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -206,7 +211,39 @@ final class DamageFeature implements Feature {
     for (var topic : response.results().stream().flatMap(each -> each.topics().stream()).toList()) {
       for (var partition : topic.partitions()) {
         String missing = partition.losses().lines().findFirst().orElse("");
-        report(new TopicPartition(topic.name(), partition.partitionIndex()), missing);
+        var name = new TopicPartition(topic.name(), partition.partitionIndex());
+        report(name, missing);
+        // Other replicas could have supplied the offsets since the response.
+        if (world.site().shape().replicas() == 1) {
+          ReplicaBatches.find(node, name)
+              .ifPresent(each -> checkMissing(node, each.log(), missing));
+        }
+      }
+    }
+  }
+
+  /// A report of offsets that the log still has would excuse their later loss. This reads the files
+  /// outside the simulation, so that it does not change the course of a seed.
+  private static void checkMissing(SimulatedCluster.Node node, PartitionLog log, String ranges) {
+    for (Matcher range = RANGE.matcher(ranges); range.find(); ) {
+      long first = Long.parseLong(range.group(1));
+      long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
+      for (Segment segment : log.view().segments().toList()) {
+        byte[] content = node.host().disk().content(segment.file().path()).orElse(new byte[0]);
+        BatchCursor batch = RecordBatches.over(ByteBuffer.wrap(content));
+        try {
+          while (batch.next() && batch.isCrcValid()) {
+            if (batch.recordCount() > 0
+                && batch.baseOffset() >= first
+                && batch.lastOffset() <= last) {
+              throw new AssertionError(
+                  "%s reports the offsets %s as lost, but has the batch %s"
+                      .formatted(log.partition(), range.group(), ReplicaBatches.describe(batch)));
+            }
+          }
+        } catch (InvalidBatchException damaged) {
+          // The rest of this file cannot be read.
+        }
       }
     }
   }
