@@ -233,7 +233,9 @@ final class DamageFeature implements Feature {
         BatchCursor batch = RecordBatches.over(ByteBuffer.wrap(content));
         try {
           while (batch.next() && batch.isCrcValid()) {
-            if (batch.recordCount() > 0
+            // A repair writes markers in place of lost ones.
+            if (!batch.isControl()
+                && batch.recordCount() > 0
                 && batch.baseOffset() >= first
                 && batch.lastOffset() <= last) {
               throw new AssertionError(
