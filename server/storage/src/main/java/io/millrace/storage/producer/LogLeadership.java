@@ -105,7 +105,7 @@ public final class LogLeadership {
   /// Whether a batch is new, whatever its producer's remembered sequence numbers say.
   ///
   /// @param slot of the remembered batch with the same sequence numbers, or -1
-  boolean isRestart(ProducerState state, BatchCursor batch, int slot) {
+  boolean isRestart(ProducerState state, BatchCursor batch, int slot, Originals originals) {
     if (renaming != null && renaming.isRestart(state, batch, slot)) {
       return true;
     }
@@ -114,9 +114,9 @@ public final class LogLeadership {
         && state.lastLeaderEpoch() < undeletedEpoch
         && batch.producerEpoch() == state.epoch()
         && batch.baseSequence() <= state.lastSequence()
-        && (slot >= 0
-            ? !Renaming.WithNewId.isRetry(state, batch, slot)
-            : state.isOlderThan(batch.baseTimestamp()));
+        && !(slot >= 0
+            ? state.isRetriedBy(batch, slot)
+            : originals.contain(batch, state.firstOffset()));
   }
 
   @Nullable Renaming renaming() {

@@ -35,12 +35,13 @@ public final class ProducerRules {
       ProducerStates producers,
       BatchCursor batch,
       VerificationGuard guard,
-      LogLeadership leadership) {
+      LogLeadership leadership,
+      Originals originals) {
     ProducerState state = producers.get(batch.producerId());
     short epoch = batch.producerEpoch();
     if (state != null) {
       int slot = state.findDuplicate(epoch, batch.baseSequence(), batch.lastSequence());
-      if (leadership.isRestart(state, batch, slot)) {
+      if (leadership.isRestart(state, batch, slot, originals)) {
         checkTransaction(producers, state, batch, guard);
         holdBackAfterRename(batch, leadership);
         return NEW;
@@ -100,7 +101,7 @@ public final class ProducerRules {
 
   /// Finds the original of a batch among those that a topic got when it had its name before.
   public static @Nullable Original findUnderEarlierName(
-      ProducerStates producers, BatchCursor batch, LogLeadership leadership) {
+      ProducerStates producers, BatchCursor batch, LogLeadership leadership, Originals originals) {
     if (!(leadership.renaming() instanceof Renaming.WithNewId renaming)) {
       return null;
     }
@@ -114,12 +115,12 @@ public final class ProducerRules {
     }
     short epoch = batch.producerEpoch();
     int slot = earlier.findDuplicate(epoch, batch.baseSequence(), batch.lastSequence());
-    if (Renaming.WithNewId.isRetry(earlier, batch, slot)) {
+    if (earlier.isRetriedBy(batch, slot)) {
       return new Original(earlier, slot);
     }
     if (batch.baseSequence() != 0
-        && !earlier.isOlderThan(batch.baseTimestamp())
-        && earlier.isBeforeWindow(epoch, batch.baseSequence(), batch.lastSequence())) {
+        && earlier.isBeforeWindow(epoch, batch.baseSequence(), batch.lastSequence())
+        && originals.contain(batch, earlier.firstOffset())) {
       // A client that has begun again sends its batch 0 before it retries this one.
       holdBackAfterRename(batch, leadership);
       return new Original(earlier, BEFORE_WINDOW);

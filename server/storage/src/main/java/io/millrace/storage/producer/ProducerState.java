@@ -1,6 +1,8 @@
 package io.millrace.storage.producer;
 
+import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.RecordBatches;
+import io.millrace.protocol.record.TimestampType;
 import io.millrace.storage.segment.EndMarker;
 import java.util.Arrays;
 
@@ -118,6 +120,11 @@ public final class ProducerState {
     return count == 0 ? -1 : lastOffsetAt(youngest);
   }
 
+  /// The first offset of the remembered batches, of which there must be one.
+  public long firstOffset() {
+    return firstOffsetAt(slot(0));
+  }
+
   /// The slot of a remembered batch, for the accessors below. Index 0 is the oldest batch.
   public int slot(int index) {
     return (youngest - (count - 1 - index) + WINDOW) % WINDOW;
@@ -139,15 +146,40 @@ public final class ProducerState {
     return window[slot * BATCH_ELEMENTS + 1];
   }
 
-  /// What [Renaming] needs of a batch: the low half of its base timestamp, which is the client's
-  /// even with LogAppendTime, and its leader epoch.
-  static long origin(long baseTimestamp, int leaderEpoch) {
-    return baseTimestamp << 32 | Math.max(0, leaderEpoch);
+  /// The checksum and leader epoch of a batch. After an undelete, they tell its retry from a new
+  /// batch with the same sequence numbers.
+  static long origin(int crc, int leaderEpoch) {
+    return (long) crc << 32 | Math.max(0, leaderEpoch);
   }
 
   /// 0 if the batch comes from a snapshot of Kafka or of an earlier version.
   long originAt(int slot) {
     return window[slot * BATCH_ELEMENTS + 3];
+  }
+
+  /// Whether a batch has the content of a remembered one.
+  ///
+  /// @param slot of the remembered batch with the same sequence numbers, or -1
+  boolean isRetriedBy(BatchCursor batch, int slot) {
+    if (slot < 0) {
+      return false;
+    }
+    long origin = originAt(slot);
+    return origin == 0
+        ? timestampAt(slot) == batch.maxTimestamp()
+        : isRetry(batch, (int) (origin >> 32), timestampAt(slot));
+  }
+
+  /// Whether a batch would have been stored with this checksum and maximum timestamp.
+  static boolean isRetry(BatchCursor batch, int storedCrc, long storedTimestamp) {
+    if (batch.timestampType() != TimestampType.LOG_APPEND_TIME) {
+      return (int) batch.crc() == storedCrc;
+    }
+    long now = batch.maxTimestamp();
+    batch.setLogAppendTime(storedTimestamp);
+    boolean isSame = (int) batch.crc() == storedCrc;
+    batch.setLogAppendTime(now);
+    return isSame;
   }
 
   int leaderEpochAt(int slot) {
@@ -202,16 +234,6 @@ public final class ProducerState {
   boolean isNewerThan(long timestamp) {
     for (int i = 0; i < count; i++) {
       if (timestampAt(slot(i)) <= timestamp) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /// Whether the timestamps of all remembered batches are below this one.
-  boolean isOlderThan(long timestamp) {
-    for (int i = 0; i < count; i++) {
-      if (timestampAt(slot(i)) >= timestamp) {
         return false;
       }
     }

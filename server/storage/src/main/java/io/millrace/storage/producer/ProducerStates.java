@@ -206,8 +206,7 @@ public final class ProducerStates {
         BatchHeader.lastOffsetDelta(batch, at),
         BatchHeader.maxTimestamp(batch, at));
     state.setOrigin(
-        ProducerState.origin(
-            BatchHeader.baseTimestamp(batch, at), BatchHeader.leaderEpoch(batch, at)));
+        ProducerState.origin(BatchHeader.crc(batch, at), BatchHeader.leaderEpoch(batch, at)));
     if (BatchHeader.isTransactional(batch, at)) {
       verifications.end(state.producerId());
       if (!state.isInTransaction()) {

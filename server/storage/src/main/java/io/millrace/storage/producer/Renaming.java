@@ -39,14 +39,7 @@ public sealed interface Renaming {
       int nearest = batch.baseSequence() > state.lastSequence() ? state.batchCount() - 1 : 0;
       int epoch = state.leaderEpochAt(slot >= 0 ? slot : state.slot(nearest));
       // A client may have kept its count for this name, or begun again.
-      return epoch < renamedEpoch && !(hadThisName.test(epoch) && isRetry(state, batch, slot));
-    }
-
-    static boolean isRetry(ProducerState state, BatchCursor batch, int slot) {
-      return (slot >= 0 && batch.timestampType() == TimestampType.LOG_APPEND_TIME)
-          ? state.originAt(slot)
-              == ProducerState.origin(batch.baseTimestamp(), state.leaderEpochAt(slot))
-          : isSame(state, batch, slot);
+      return epoch < renamedEpoch && !(hadThisName.test(epoch) && state.isRetriedBy(batch, slot));
     }
   }
 
@@ -58,7 +51,7 @@ public sealed interface Renaming {
     public boolean isRestart(ProducerState state, BatchCursor batch, int slot) {
       if (batch.producerEpoch() != state.epoch()
           || batch.baseSequence() > state.lastSequence()
-          || isSame(state, batch, slot)) {
+          || state.isRetriedBy(batch, slot)) {
         return false;
       }
       return state.firstOffsetAt(slot >= 0 ? slot : state.slot(0)) < renamedAt
@@ -66,9 +59,5 @@ public sealed interface Renaming {
               && batch.timestampType() == TimestampType.CREATE_TIME
               && batch.maxTimestamp() > state.lastTimestamp());
     }
-  }
-
-  private static boolean isSame(ProducerState state, BatchCursor batch, int slot) {
-    return slot >= 0 && state.timestampAt(slot) == batch.maxTimestamp();
   }
 }

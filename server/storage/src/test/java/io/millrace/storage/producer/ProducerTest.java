@@ -428,7 +428,7 @@ final class ProducerTest {
 
   @ParameterizedTest
   @CsvSource({"1000, true", "1001, false"})
-  void withLogAppendTimeTheClientsTimestampTellsARetry(long timestamp, boolean isRetry) {
+  void withLogAppendTimeTheContentTellsARetry(long timestamp, boolean isRetry) {
     ByteBuffer first = sentAt(0, 1000);
     appendedAt(5000, first);
     ProducerStates written = new ProducerStates(1);

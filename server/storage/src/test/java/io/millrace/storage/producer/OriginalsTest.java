@@ -1,0 +1,111 @@
+package io.millrace.storage.producer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.protocol.message.ErrorCode;
+import io.millrace.protocol.record.InvalidBatchException;
+import io.millrace.protocol.record.RecordBatchBuilder;
+import io.millrace.storage.ConfigBuilder;
+import io.millrace.storage.Fixture;
+import io.millrace.storage.directory.LogDirectory;
+import io.millrace.storage.log.AppendResult;
+import io.millrace.storage.log.PartitionLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A producer has written the sequence numbers 0 to 9, of which the log remembers 5 to 9. Then the
+/// topic was deleted, and has come back. The timestamps fall, as they may in a replay.
+@ParameterizedClass(name = "LogAppendTime {0}, another name in between {1}")
+@CsvSource({"false, false", "false, true", "true, false", "true, true"})
+final class OriginalsTest {
+  private static final int RETURN_EPOCH = 2;
+
+  @Parameter(0)
+  boolean isLogAppendTime;
+
+  @Parameter(1)
+  boolean wasRenamed;
+
+  @TempDir Path path;
+  private LogDirectory directory;
+  private PartitionLog log;
+
+  @BeforeEach
+  void writeAndUndelete() throws IOException {
+    open();
+    for (int sequence = 0; sequence < 10; sequence++) {
+      var _ = log.append(batch(sequence, "old"), 0, AppendOrigin.CLIENT);
+    }
+    if (wasRenamed) {
+      log.beginLeading(1, false);
+      log.noteRenamed(1, _ -> false);
+      var _ = log.append(batch(0, "other name"), 1, AppendOrigin.CLIENT);
+    }
+    directory.close();
+    open();
+    log.beginLeading(RETURN_EPOCH, false);
+    log.noteUndeleted(RETURN_EPOCH);
+    if (wasRenamed) {
+      log.noteRenamed(RETURN_EPOCH, epoch -> epoch == 0);
+    }
+  }
+
+  private void open() throws IOException {
+    directory = Fixture.open(path);
+    log =
+        Fixture.openLog(
+            directory, ConfigBuilder.from(Fixture.CONFIG).logAppendTime(isLogAppendTime).build());
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    directory.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4, 5, 9})
+  void aRetryIsNotStoredAgain(int first) throws IOException {
+    long end = log.logEndOffset();
+    for (int sequence = first; sequence < 10; sequence++) {
+      assertThat(send(sequence, "old").duplicate()).as("sequence " + sequence).isTrue();
+    }
+    assertThat(send(10, "new").baseOffset()).isEqualTo(end);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 4, 5, 9})
+  void otherRecordsWithTheSameSequenceNumbersAndTimestampsAreStored(int first) throws IOException {
+    long end = log.logEndOffset();
+    for (int sequence = first; sequence < 12; sequence++) {
+      assertThat(send(sequence, "new").baseOffset()).isEqualTo(end + sequence - first);
+    }
+    assertThat(log.logEndOffset()).isEqualTo(end + 12 - first);
+  }
+
+  /// Retries once if the batch is held back, as clients do.
+  private AppendResult send(int sequence, String value) throws IOException {
+    try {
+      return log.append(batch(sequence, value), RETURN_EPOCH, AppendOrigin.CLIENT);
+    } catch (InvalidBatchException e) {
+      assertThat(e.errorCode()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
+      return log.append(batch(sequence, value), RETURN_EPOCH, AppendOrigin.CLIENT);
+    }
+  }
+
+  private static ByteBuffer batch(int sequence, String value) {
+    return new RecordBatchBuilder()
+        .producer(9, (short) 0, sequence)
+        .append(1000 - sequence, null, value.getBytes(StandardCharsets.UTF_8))
+        .build();
+  }
+}
