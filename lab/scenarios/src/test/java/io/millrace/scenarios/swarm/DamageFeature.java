@@ -7,11 +7,8 @@ import io.millrace.client.internal.access.Machinery;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.DescribeLogDirsResponse;
-import io.millrace.protocol.record.BatchCursor;
-import io.millrace.protocol.record.InvalidBatchException;
-import io.millrace.protocol.record.RecordBatches;
 import io.millrace.replication.HostedPartition;
-import io.millrace.scenarios.oracle.Loss;
+import io.millrace.scenarios.oracle.LossReport;
 import io.millrace.simulator.SimulatedDisk;
 import io.millrace.storage.file.LogNames;
 import io.millrace.storage.log.PartitionLog;
@@ -35,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// Damage to one file of any kind. In a cluster it is always the first node's, so other replicas
 /// have what it loses.
 final class DamageFeature implements Feature {
-  private static final Pattern RANGE = Pattern.compile("(\\d+)(?:-(\\d+))?");
-
   private static final Pattern LOGGED =
       Pattern.compile(
           ".* of (\\S+)-(\\d+) (?:lacks the offsets|was damaged: the records with these offsets are lost:) ([^.]*).*");
@@ -182,7 +177,6 @@ final class DamageFeature implements Feature {
     }
     isDiskOffline &= damage != null;
     if (world.counts().containsKey("damaged file")) {
-
       for (SimulatedCluster.Node node : world.site().cluster().nodes()) {
         if (node.isServing()) {
           world.run("describe the logs", client -> readLosses(client, node));
@@ -212,40 +206,25 @@ final class DamageFeature implements Feature {
       for (var partition : topic.partitions()) {
         String missing = partition.losses().lines().findFirst().orElse("");
         var name = new TopicPartition(topic.name(), partition.partitionIndex());
-        report(name, missing);
+        LossReport report = report(name, missing);
         // Other replicas could have supplied the offsets since the response.
         if (world.site().shape().replicas() == 1) {
-          ReplicaBatches.find(node, name)
-              .ifPresent(each -> checkMissing(node, each.log(), missing));
+          ReplicaBatches.find(node, name).ifPresent(each -> checkMissing(node, each.log(), report));
         }
       }
     }
   }
 
-  /// A report of offsets that the log still has would excuse their later loss. This reads the files
-  /// outside the simulation, so that it does not change the course of a seed.
-  private static void checkMissing(SimulatedCluster.Node node, PartitionLog log, String ranges) {
-    for (Matcher range = RANGE.matcher(ranges); range.find(); ) {
-      long first = Long.parseLong(range.group(1));
-      long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
+  /// Reads the files outside the simulation, so that it does not change the course of a seed.
+  private static void checkMissing(
+      SimulatedCluster.Node node, PartitionLog log, LossReport report) {
+    if (!report.losses().isEmpty()) {
       for (Segment segment : log.view().segments().toList()) {
-        byte[] content = node.host().disk().content(segment.file().path()).orElse(new byte[0]);
-        BatchCursor batch = RecordBatches.over(ByteBuffer.wrap(content));
-        try {
-          while (batch.next() && batch.isCrcValid()) {
-            // A repair writes markers in place of lost ones.
-            if (!batch.isControl()
-                && batch.recordCount() > 0
-                && batch.baseOffset() >= first
-                && batch.lastOffset() <= last) {
-              throw new AssertionError(
-                  "%s reports the offsets %s as lost, but has the batch %s"
-                      .formatted(log.partition(), range.group(), ReplicaBatches.describe(batch)));
-            }
-          }
-        } catch (InvalidBatchException damaged) {
-          // The rest of this file cannot be read.
-        }
+        node.host()
+            .disk()
+            .content(segment.file().path())
+            .map(ByteBuffer::wrap)
+            .ifPresent(report::checkAbsentFrom);
       }
     }
   }
@@ -264,13 +243,11 @@ final class DamageFeature implements Feature {
     }
   }
 
-  private void report(TopicPartition partition, String ranges) {
-    for (Matcher range = RANGE.matcher(ranges); range.find(); ) {
-      long first = Long.parseLong(range.group(1));
-      long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
-      if (mayBeOnlyCopy(partition.topic())) {
-        world.report(new Loss(partition, first, last, world.nanos()));
-      }
+  private LossReport report(TopicPartition partition, String ranges) {
+    LossReport report = LossReport.parse(partition, ranges, world.nanos());
+    if (!report.losses().isEmpty() && mayBeOnlyCopy(partition.topic())) {
+      report.losses().forEach(world::report);
     }
+    return report;
   }
 }
