@@ -19,7 +19,9 @@ import org.pcollections.TreePMap;
 ///
 /// @param ends the first transaction of each producer that ended afterwards, by producer id. No
 ///   later one can have written to the topic
-public record Deletion(Key key, long deletedMs, PSortedMap<Long, End> ends) {
+/// @param isNameReused whether another topic may have had the name since. Its producers may have
+///   begun their sequence numbers again there. True if an earlier version has written the record
+public record Deletion(Key key, long deletedMs, PSortedMap<Long, End> ends, boolean isNameReused) {
 
   /// Identifies a deletion.
   ///
@@ -55,7 +57,12 @@ public record Deletion(Key key, long deletedMs, PSortedMap<Long, End> ends) {
     return new Deletion(
         new Key(topic.name(), topic.id(), topic.returnEpoch()),
         topic.deletedMs(),
-        TreePMap.empty());
+        TreePMap.empty(),
+        false);
+  }
+
+  Deletion withNameReused() {
+    return new Deletion(key, deletedMs, ends, true);
   }
 
   /// Whether the topic is back under the same name, so that markers reach it again.
@@ -65,7 +72,8 @@ public record Deletion(Key key, long deletedMs, PSortedMap<Long, End> ends) {
 
   /// The record that adds the end of a transaction.
   public NoOpRecord recordToAdd(long producerId, End end) {
-    return new Deletion(key, deletedMs, TreePMap.singleton(producerId, end)).toRecord();
+    return new Deletion(key, deletedMs, TreePMap.singleton(producerId, end), isNameReused)
+        .toRecord();
   }
 
   NoOpRecord toRecord() {
@@ -83,12 +91,13 @@ public record Deletion(Key key, long deletedMs, PSortedMap<Long, End> ends) {
     return NoOpRecord.builder()
         .deletion(new TopicDeletion(key.name(), key.topicId(), key.returnEpoch(), deletedMs, all))
         .decisionTimes(times)
+        .nameUnused(isNameReused ? -1 : 1)
         .build();
   }
 
-  static Deletion of(TopicDeletion stored, List<DecisionTime> times) {
+  static Deletion of(TopicDeletion stored, NoOpRecord record) {
     Map<Long, Long> decidedMs = new HashMap<>();
-    times.forEach(each -> decidedMs.put(each.producerId(), each.decidedMs()));
+    record.decisionTimes().forEach(each -> decidedMs.put(each.producerId(), each.decidedMs()));
     PSortedMap<Long, End> ends = TreePMap.empty();
     for (TransactionEnd end : stored.ends()) {
       ends =
@@ -101,6 +110,9 @@ public record Deletion(Key key, long deletedMs, PSortedMap<Long, End> ends) {
                   decidedMs.getOrDefault(end.producerId(), -1L)));
     }
     return new Deletion(
-        new Key(stored.name(), stored.topicId(), stored.returnEpoch()), stored.deletedMs(), ends);
+        new Key(stored.name(), stored.topicId(), stored.returnEpoch()),
+        stored.deletedMs(),
+        ends,
+        record.nameUnused() != 1);
   }
 }

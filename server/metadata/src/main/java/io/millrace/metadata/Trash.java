@@ -77,10 +77,11 @@ public record Trash(
   /// The deletions of topics that had this name.
   public List<Deletion> deletionsOf(String name) {
     List<Deletion> found = new ArrayList<>();
-    var next = deletions.ceilingEntry(new Deletion.Key(name, Uuid.ZERO, -1));
-    while (next != null && next.getKey().name().equals(name)) {
-      found.add(next.getValue());
-      next = deletions.higherEntry(next.getKey());
+    for (Deletion each : deletions.tailMap(new Deletion.Key(name, Uuid.ZERO, -1), true).values()) {
+      if (!each.key().name().equals(name)) {
+        break;
+      }
+      found.add(each);
     }
     return found;
   }
@@ -158,9 +159,16 @@ public record Trash(
   }
 
   Trash apply(TopicRecord record) {
-    return topics.containsKey(record.topicId())
-        ? new Trash(topics.minus(record.topicId()), deletions, keys)
-        : this;
+    Trash next =
+        topics.containsKey(record.topicId())
+            ? new Trash(topics.minus(record.topicId()), deletions, keys)
+            : this;
+    for (Deletion each : deletionsOf(record.name())) {
+      if (!each.isNameReused() && !each.key().topicId().equals(record.topicId())) {
+        next = next.with(each.withNameReused());
+      }
+    }
+    return next;
   }
 
   Trash apply(NoOpRecord record) {
@@ -171,10 +179,14 @@ public record Trash(
     if (stored == null) {
       return this;
     }
-    Deletion added = Deletion.of(stored, record.decisionTimes());
+    Deletion added = Deletion.of(stored, record);
     Deletion known = deletions.getOrDefault(added.key(), added);
     Deletion both =
-        new Deletion(added.key(), added.deletedMs(), known.ends().plusAll(added.ends()));
+        new Deletion(
+            added.key(),
+            added.deletedMs(),
+            known.ends().plusAll(added.ends()),
+            added.isNameReused());
     return with(both);
   }
 
@@ -185,7 +197,8 @@ public record Trash(
   }
 
   /// The records that rebuild the trash. They create each topic and delete it again, so they must
-  /// precede the topics that exist.
+  /// precede the topics that exist. The records of the deletions then correct which names count as
+  /// reused.
   List<MetadataRecord> toRecords() {
     List<MetadataRecord> records = new ArrayList<>();
     for (DeletedTopic each : topics.values()) {

@@ -131,6 +131,21 @@ final class TrashTest {
     assertThat(undelete(id, "d").error()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID);
   }
 
+  @Test
+  void aDeletionRemembersThatAnotherTopicHasHadItsName() {
+    Uuid first = createAndDelete("a", 1);
+    assertThat(undelete(first, "a", "1:5")).isEqualTo(Outcome.DONE);
+    delete("a");
+    assertThat(trash().deletionsOf(first)).hasSize(2).noneMatch(Deletion::isNameReused);
+
+    // Snapshots list these by their random ids.
+    for (int i = 0; i < 4; i++) {
+      Uuid namesake = createAndDelete("a", 1);
+      assertThat(trash().deletionsOf(namesake)).hasSize(1).noneMatch(Deletion::isNameReused);
+    }
+    assertThat(trash().deletionsOf(first)).hasSize(2).allMatch(Deletion::isNameReused);
+  }
+
   /// Broker 3 was out of sync.
   @ParameterizedTest
   @CsvSource({
