@@ -41,11 +41,23 @@ public final class UndeletedTransactions implements PartitionListener {
     finish(partition);
     Topics topics = metadata.committed().topics();
     noteRenamed(partition, topics);
-    topics.trash().deletionsOf(partition.topicId()).stream()
-        .mapToInt(each -> each.key().returnEpoch())
-        .filter(epoch -> epoch <= partition.leaderEpoch())
-        .max()
-        .ifPresent(partition.log()::noteUndeleted);
+    noteUndeleted(partition, topics);
+  }
+
+  private static void noteUndeleted(LedPartition partition, Topics topics) {
+    int undeletedEpoch = 0;
+    int namesakeEpoch = 0;
+    for (Deletion each : topics.trash().deletionsOf(partition.topicId())) {
+      if (each.key().returnEpoch() <= partition.leaderEpoch()) {
+        undeletedEpoch = each.key().returnEpoch();
+        if (each.isNameReused() && each.key().name().equals(partition.name().topic())) {
+          namesakeEpoch = undeletedEpoch;
+        }
+      }
+    }
+    if (undeletedEpoch > 0) {
+      partition.log().noteUndeleted(undeletedEpoch, namesakeEpoch);
+    }
   }
 
   private static void noteRenamed(LedPartition partition, Topics topics) {

@@ -28,14 +28,11 @@ final class LogAppends {
     boolean isLogAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
     if (batch.hasProducerId()) {
       var original =
-          ProducerRules.findUnderEarlierName(
-              state.producers(), batch, state.leadership(), state.originals());
+          ProducerRules.findUnderEarlierName(state.producers(), batch, state.leadership());
       if (original != null) {
         return duplicate(state, original.state(), original.slot(), isLogAppendTime);
       }
-      int slot =
-          ProducerRules.checkClient(
-              state.producers(), batch, guard, state.leadership(), state.originals());
+      int slot = ProducerRules.checkClient(state.producers(), batch, guard, state.leadership());
       if (slot != ProducerRules.NEW) {
         ProducerState producer = Objects.requireNonNull(state.producers().get(batch.producerId()));
         return duplicate(state, producer, slot, isLogAppendTime);
@@ -51,7 +48,7 @@ final class LogAppends {
   private static AppendResult duplicate(
       LogState state, ProducerState producer, int slot, boolean isLogAppendTime) {
     if (slot == ProducerRules.BEFORE_WINDOW) {
-      long before = producer.firstOffset() - 1;
+      long before = producer.firstOffsetAt(producer.slot(0)) - 1;
       return new AppendResult(AppendResult.FORGOTTEN, before, -1, state.startOffset(), true);
     }
     return new AppendResult(

@@ -20,7 +20,6 @@ import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.health.LogDirectoryFullException;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.producer.LogLeadership;
-import io.millrace.storage.producer.Originals;
 import io.millrace.storage.producer.ProducerReplay;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.producer.UndecidedTransactions;
@@ -55,7 +54,6 @@ public final class LogState implements LogView {
   private final SegmentBudget segmentBudget;
   private final Path path;
   private final ProducerStates producers;
-  private final Originals originals;
   private final UndecidedTransactions undecided;
   private final ProducerSnapshots snapshots;
   private final LogFlush flush;
@@ -110,7 +108,6 @@ public final class LogState implements LogView {
     this.epochs = opened.epochs();
     this.producers = opened.producers();
     producers.chargeTo(home.producers()::noteAdded);
-    this.originals = new Originals(host.disk(), () -> segments.toList());
     this.undecided = new UndecidedTransactions(producers);
     this.snapshots =
         new ProducerSnapshots(
@@ -500,10 +497,6 @@ public final class LogState implements LogView {
 
   LogFlush flush() {
     return flush;
-  }
-
-  Originals originals() {
-    return originals;
   }
 
   LogLeadership leadership() {

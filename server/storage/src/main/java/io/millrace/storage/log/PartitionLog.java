@@ -345,8 +345,10 @@ public final class PartitionLog {
   }
 
   /// Notes the first leader epoch since the topic was undeleted.
-  public void noteUndeleted(int leaderEpoch) {
-    guarded.change(state -> state.leadership().noteUndeleted(leaderEpoch));
+  ///
+  /// @param namesakeEpoch the first one since another topic last had its name; 0 if none has
+  public void noteUndeleted(int leaderEpoch, int namesakeEpoch) {
+    guarded.change(state -> state.leadership().noteUndeleted(leaderEpoch, namesakeEpoch));
   }
 
   /// Like [#noteRenamed(int)], for a topic that its former names cannot reach.

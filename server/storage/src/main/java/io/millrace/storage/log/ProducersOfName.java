@@ -1,6 +1,5 @@
 package io.millrace.storage.log;
 
-import io.millrace.storage.producer.Originals;
 import io.millrace.storage.producer.ProducerState;
 import io.millrace.storage.producer.Renaming;
 import io.millrace.storage.segment.LeaderEpochs;
@@ -21,6 +20,9 @@ import org.slf4j.LoggerFactory;
 /// metadata must not wait for it. Guarded by the lock of the log.
 final class ProducersOfName implements Renaming.EarlierStates {
   private static final Logger LOG = LoggerFactory.getLogger(ProducersOfName.class);
+
+  /// Batches without a response are among the last ones before a deletion.
+  private static final long MAX_READ_BYTES = 64 << 20;
 
   private final StartSnapshot log;
   private final List<LeaderEpochs.Entry> epochs;
@@ -48,7 +50,7 @@ final class ProducersOfName implements Renaming.EarlierStates {
       if (hadThisName.test(epochs.get(i - 1).epoch()) && !hadThisName.test(epochs.get(i).epoch())) {
         long end = epochs.get(i).startOffset();
         try {
-          log.replayTail(end, Originals.TAIL_BYTES).all().stream()
+          log.replayTail(end, MAX_READ_BYTES).all().stream()
               .filter(each -> each.batchCount() > 0 && hadThisName.test(each.lastLeaderEpoch()))
               .forEach(each -> found.put(each.producerId(), each));
         } catch (IOException e) {

@@ -9,11 +9,15 @@ import io.millrace.protocol.record.InvalidBatchException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The leader epoch in which this node leads the partition of a log. After a change of leadership,
 /// it also holds back batches that would overtake earlier ones of the same producer. Guarded by the
 /// lock of the log.
 public final class LogLeadership {
+  private static final Logger LOG = LoggerFactory.getLogger(LogLeadership.class);
+
   /// How long a client may wait for responses from the previous leader: twice the Java client's
   /// default. Only then does it retry the unacknowledged batches.
   private static final Duration RETRY_WINDOW = Duration.ofSeconds(60);
@@ -35,6 +39,9 @@ public final class LogLeadership {
 
   /// The first epoch since the topic was last undeleted; 0 if it never was.
   private int undeletedEpoch;
+
+  /// Another topic may have had this name before this epoch; 0 if none has.
+  private int namesakeEpoch;
 
   /// Whether another cluster assigns the offsets.
   private boolean isMirrored;
@@ -98,25 +105,33 @@ public final class LogLeadership {
     return renaming instanceof Renaming.WithNewId renamed && renamed.isOutdated(state);
   }
 
-  public void noteUndeleted(int leaderEpoch) {
+  public void noteUndeleted(int leaderEpoch, int leaderEpochAfterNamesake) {
     undeletedEpoch = leaderEpoch;
+    namesakeEpoch = leaderEpochAfterNamesake;
   }
 
-  /// Whether a batch is new, whatever its producer's remembered sequence numbers say.
-  ///
-  /// @param slot of the remembered batch with the same sequence numbers, or -1
-  boolean isRestart(ProducerState state, BatchCursor batch, int slot, Originals originals) {
-    if (renaming != null && renaming.isRestart(state, batch, slot)) {
-      return true;
-    }
-    // While the topic was deleted, the producer may have begun again in another one of that name.
+  /// Whether a batch repeats sequence numbers from before the topic was undeleted.
+  boolean goesBackAcrossUndelete(ProducerState state, BatchCursor batch) {
     return state.batchCount() > 0
         && state.lastLeaderEpoch() < undeletedEpoch
         && batch.producerEpoch() == state.epoch()
-        && batch.baseSequence() <= state.lastSequence()
-        && !(slot >= 0
-            ? state.isRetriedBy(batch, slot)
-            : originals.contain(batch, state.firstOffset()));
+        && batch.baseSequence() <= state.lastSequence();
+  }
+
+  /// Whether a batch may be the first that arrives here of a producer that has begun again at 0.
+  /// Its earlier batches may have gone to another topic of this name.
+  boolean mayBeginAgain(ProducerState state, BatchCursor batch) {
+    return batch.baseSequence() == 0 || state.lastLeaderEpoch() < namesakeEpoch;
+  }
+
+  /// Reports a batch that is stored although it may be a retry. That happens once for a producer,
+  /// because its next batches follow this one.
+  void warnOfDoubt(BatchCursor batch) {
+    LOG.warn(
+        "{} was undeleted, and stores the batches of producer {} from sequence {} on as new ones. If that producer was retrying them, they may be there twice",
+        partition,
+        batch.producerId(),
+        batch.baseSequence());
   }
 
   @Nullable Renaming renaming() {

@@ -74,11 +74,7 @@ public final class ProducerReplay {
 
   /// Like [#runUpTo], but leaves out all except about the last `maxBytes` of those batches.
   public void runTail(long end, long maxBytes) throws IOException {
-    run(Math.max(tailStart(segments, end, maxBytes), snapshotOffset), end, (_, _) -> {});
-  }
-
-  /// Estimates the offset from which the batches below `end` have `maxBytes`.
-  static long tailStart(List<Segment> segments, long end, long maxBytes) {
+    long from = 0;
     double left = (double) maxBytes;
     for (Segment segment : segments.reversed()) {
       long next = segment.nextOffset(segment.end());
@@ -87,12 +83,13 @@ public final class ProducerReplay {
         double bytesPerOffset = (double) segment.sizeInBytes() / (next - segment.baseOffset());
         double bytes = bytesPerOffset * (last - segment.baseOffset());
         if (bytes > left) {
-          return last - (long) (left / bytesPerOffset);
+          from = last - (long) (left / bytesPerOffset);
+          break;
         }
         left -= bytes;
       }
     }
-    return 0;
+    run(Math.max(from, snapshotOffset), end, (_, _) -> {});
   }
 
   private void run(long from, long end, Sink sink) throws IOException {
@@ -149,7 +146,7 @@ public final class ProducerReplay {
   }
 
   /// The position from which to read for records from `offset` on: that of an indexed batch, or 0.
-  static int startOf(Segment segment, long offset) throws IOException {
+  private static int startOf(Segment segment, long offset) throws IOException {
     if (offset <= segment.baseOffset()) {
       return 0;
     }

@@ -35,15 +35,21 @@ public final class ProducerRules {
       ProducerStates producers,
       BatchCursor batch,
       VerificationGuard guard,
-      LogLeadership leadership,
-      Originals originals) {
+      LogLeadership leadership) {
     ProducerState state = producers.get(batch.producerId());
     short epoch = batch.producerEpoch();
     if (state != null) {
       int slot = state.findDuplicate(epoch, batch.baseSequence(), batch.lastSequence());
-      if (leadership.isRestart(state, batch, slot, originals)) {
+      Renaming renaming = leadership.renaming();
+      boolean isRenamed = renaming != null && renaming.isRestart(state, batch, slot);
+      if (isRenamed
+          || (leadership.goesBackAcrossUndelete(state, batch)
+              && !isRetryAfterUndelete(state, batch, slot, leadership))) {
         checkTransaction(producers, state, batch, guard);
         holdBackAfterRename(batch, leadership);
+        if (!isRenamed || (renaming instanceof Renaming.WithNewId back && back.mayBeRetry(batch))) {
+          leadership.warnOfDoubt(batch);
+        }
         return NEW;
       }
       if (slot >= 0) {
@@ -94,6 +100,24 @@ public final class ProducerRules {
     return NEW;
   }
 
+  /// Tells a retry from a new batch of a producer that has begun again at 0. The same content
+  /// proves a retry, but other content proves nothing: KafkaJS gives a retry new timestamps, and
+  /// the topic may compress it differently. So the content decides only where the order of batches
+  /// cannot.
+  ///
+  /// @param slot of the remembered batch with the same sequence numbers, or -1
+  private static boolean isRetryAfterUndelete(
+      ProducerState state, BatchCursor batch, int slot, LogLeadership leadership) {
+    if (state.isRetriedBy(batch, slot)) {
+      return true;
+    } else if (leadership.mayBeginAgain(state, batch)) {
+      return false; // In doubt the batch is stored.
+    }
+    // A producer that has begun again sends its batch 0 before it retries this one.
+    holdBackAfterRename(batch, leadership);
+    return true;
+  }
+
   /// The batch of which another one is the retry.
   ///
   /// @param slot in `state`, or [#BEFORE_WINDOW]
@@ -101,7 +125,7 @@ public final class ProducerRules {
 
   /// Finds the original of a batch among those that a topic got when it had its name before.
   public static @Nullable Original findUnderEarlierName(
-      ProducerStates producers, BatchCursor batch, LogLeadership leadership, Originals originals) {
+      ProducerStates producers, BatchCursor batch, LogLeadership leadership) {
     if (!(leadership.renaming() instanceof Renaming.WithNewId renaming)) {
       return null;
     }
@@ -115,17 +139,12 @@ public final class ProducerRules {
     }
     short epoch = batch.producerEpoch();
     int slot = earlier.findDuplicate(epoch, batch.baseSequence(), batch.lastSequence());
-    if (earlier.isRetriedBy(batch, slot)) {
-      return new Original(earlier, slot);
-    }
-    if (batch.baseSequence() != 0
-        && earlier.isBeforeWindow(epoch, batch.baseSequence(), batch.lastSequence())
-        && originals.contain(batch, earlier.firstOffset())) {
-      // A client that has begun again sends its batch 0 before it retries this one.
-      holdBackAfterRename(batch, leadership);
-      return new Original(earlier, BEFORE_WINDOW);
-    }
-    return null;
+    boolean isOlder =
+        batch.baseSequence() != 0
+            && earlier.isBeforeWindow(epoch, batch.baseSequence(), batch.lastSequence());
+    return (slot >= 0 || isOlder) && isRetryAfterUndelete(earlier, batch, slot, leadership)
+        ? new Original(earlier, isOlder ? BEFORE_WINDOW : slot)
+        : null;
   }
 
   /// Lets no batch overtake the first one under the new name, which may be on its way elsewhere.

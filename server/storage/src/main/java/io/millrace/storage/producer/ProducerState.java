@@ -120,11 +120,6 @@ public final class ProducerState {
     return count == 0 ? -1 : lastOffsetAt(youngest);
   }
 
-  /// The first offset of the remembered batches, of which there must be one.
-  public long firstOffset() {
-    return firstOffsetAt(slot(0));
-  }
-
   /// The slot of a remembered batch, for the accessors below. Index 0 is the oldest batch.
   public int slot(int index) {
     return (youngest - (count - 1 - index) + WINDOW) % WINDOW;
@@ -171,7 +166,7 @@ public final class ProducerState {
   }
 
   /// Whether a batch would have been stored with this checksum and maximum timestamp.
-  static boolean isRetry(BatchCursor batch, int storedCrc, long storedTimestamp) {
+  private static boolean isRetry(BatchCursor batch, int storedCrc, long storedTimestamp) {
     if (batch.timestampType() != TimestampType.LOG_APPEND_TIME) {
       return (int) batch.crc() == storedCrc;
     }

@@ -3,6 +3,7 @@ package io.millrace.storage.producer;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.TimestampType;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Which batches of a log were sent to a former name of its topic. Clients count sequence numbers
@@ -29,6 +30,15 @@ public sealed interface Renaming {
     /// Whether the last batch of a producer is from before the rename.
     boolean isOutdated(ProducerState state) {
       return state.batchCount() > 0 && state.lastLeaderEpoch() < renamedEpoch;
+    }
+
+    /// Whether the topic may have got these sequence numbers when it had this name before.
+    boolean mayBeRetry(BatchCursor batch) {
+      if (IntStream.range(0, renamedEpoch).noneMatch(hadThisName)) {
+        return false;
+      }
+      ProducerState before = earlier.find(batch.producerId());
+      return before == null || batch.baseSequence() <= before.lastSequence();
     }
 
     @Override

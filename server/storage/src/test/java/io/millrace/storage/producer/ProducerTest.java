@@ -401,7 +401,7 @@ final class ProducerTest {
       log.noteRenamed(2, each -> each == 0);
     }
     log.beginLeading(2, false);
-    log.noteUndeleted(2);
+    log.noteUndeleted(2, 2);
     long end = log.logEndOffset();
 
     assertThat(appendIn(2, sentAt(16, 1000)).baseOffset()).as("a retry").isEqualTo(16);

@@ -1,6 +1,7 @@
 package io.millrace.storage.producer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.InvalidBatchException;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// topic was deleted, and has come back. The timestamps fall, as they may in a replay.
 @ParameterizedClass(name = "LogAppendTime {0}, another name in between {1}")
 @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-final class OriginalsTest {
+final class UndeletedLogTest {
   private static final int RETURN_EPOCH = 2;
 
   @Parameter(0)
@@ -54,7 +55,7 @@ final class OriginalsTest {
     directory.close();
     open();
     log.beginLeading(RETURN_EPOCH, false);
-    log.noteUndeleted(RETURN_EPOCH);
+    log.noteUndeleted(RETURN_EPOCH, 0);
     if (wasRenamed) {
       log.noteRenamed(RETURN_EPOCH, epoch -> epoch == 0);
     }
@@ -73,18 +74,41 @@ final class OriginalsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {5, 9})
+  void afterANamesakeARetryIsKnownByItsContent(int first) throws IOException {
+    log.noteUndeleted(RETURN_EPOCH, RETURN_EPOCH);
+    assertRetries(first, "old");
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {1, 4, 5, 9})
-  void aRetryIsNotStoredAgain(int first) throws IOException {
+  void withoutANamesakeARetryMayBeEncodedDifferently(int first) throws IOException {
+    assertRetries(first, "encoded anew");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5})
+  void withoutANamesakeNoBatchIsDroppedThatOvertakesBatchZero(int early) throws IOException {
+    long end = log.logEndOffset();
+    assertThatThrownBy(() -> log.append(batch(early, "new"), RETURN_EPOCH, AppendOrigin.CLIENT))
+        .hasMessageContaining("a retry will be accepted");
+    for (int sequence = 0; sequence <= early; sequence++) {
+      assertThat(send(sequence, "new").baseOffset()).isEqualTo(end + sequence);
+    }
+  }
+
+  private void assertRetries(int first, String value) throws IOException {
     long end = log.logEndOffset();
     for (int sequence = first; sequence < 10; sequence++) {
-      assertThat(send(sequence, "old").duplicate()).as("sequence " + sequence).isTrue();
+      assertThat(send(sequence, value).duplicate()).as("sequence " + sequence).isTrue();
     }
     assertThat(send(10, "new").baseOffset()).isEqualTo(end);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 4, 5, 9})
-  void otherRecordsWithTheSameSequenceNumbersAndTimestampsAreStored(int first) throws IOException {
+  void afterANamesakeOtherRecordsWithTheSameTimestampsAreStored(int first) throws IOException {
+    log.noteUndeleted(RETURN_EPOCH, RETURN_EPOCH);
     long end = log.logEndOffset();
     for (int sequence = first; sequence < 12; sequence++) {
       assertThat(send(sequence, "new").baseOffset()).isEqualTo(end + sequence - first);
