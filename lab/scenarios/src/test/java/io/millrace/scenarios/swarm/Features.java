@@ -20,7 +20,8 @@ enum Features {
   WRITE_PATH(50),
   MIRROR(40),
   TABLES(50),
-  DURABILITY(20);
+  DURABILITY(20),
+  TRANSACTIONAL_GROUPS(30);
 
   /// One seed in so many has all features. By chance, less than one in a hundred would.
   static final int ALL_EVERY = 5;
@@ -48,7 +49,8 @@ enum Features {
       case DAMAGE -> new DamageFeature(world, dice);
       case RECORDS -> new RecordsFeature(world, dice);
       case TOPICS -> new TopicsFeature(world, dice);
-      case GROUPS -> new GroupsFeature(world, dice);
+      case GROUPS -> new GroupsFeature(world, dice, false);
+      case TRANSACTIONAL_GROUPS -> new GroupsFeature(world, dice, true);
       case QUEUES -> new QueuesFeature(world, dice);
       case SCHEMAS -> new SchemasFeature(world, dice);
       case STORE -> new StoreFeature(world, dice, all.contains(BACKUP));

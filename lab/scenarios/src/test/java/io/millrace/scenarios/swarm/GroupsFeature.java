@@ -35,10 +35,15 @@ final class GroupsFeature implements Feature {
 
   private final World world;
   private final Dice dice;
+  private final boolean isTransactional;
+  private final String prefix;
   private final GroupAudit audit;
   private final Set<String> groups = new TreeSet<>();
 
-  GroupsFeature(World world, Dice dice) {
+  /// @param isTransactional whether the groups commit their offsets in transactions
+  GroupsFeature(World world, Dice dice, boolean isTransactional) {
+    this.isTransactional = isTransactional;
+    this.prefix = isTransactional ? "txn-" : "";
     this.world = world;
     this.dice = dice;
     this.audit = new GroupAudit(world.ledger());
@@ -46,24 +51,24 @@ final class GroupsFeature implements Feature {
 
   @Override
   public SortedMap<String, SimulatedProgram.Body> programs() {
-    return new TreeMap<>(Map.of("member1", this::consume, "member2", this::consume));
+    return new TreeMap<>(
+        Map.of(prefix + "member1", this::consume, prefix + "member2", this::consume));
   }
 
   /// Groups come and go, so that some begin late.
   private void consume(SimulatedHost host, BooleanSupplier stopped) throws InterruptedException {
     while (!stopped.getAsBoolean()) {
       host.clock().sleep(dice.millis(0, 2_000));
-      String group = "group" + dice.between(0, 2);
+      String group = prefix + "group" + dice.between(0, 2);
       groups.add(group);
       long endNanos = world.nanos() + dice.millis(1_000, 8_000).toNanos();
-      Tap protocol = group.equals("group0") ? ProductClients.CLASSIC_GROUPS : ProductClients.NEWEST;
-      try (Client client = world.site().connect(host, protocol, this::watchCommits);
-          Subscription subscription =
-              client
-                  .topic(TOPIC)
-                  .consume(group)
-                  .sessionTimeout(Duration.ofSeconds(6))
-                  .start(record -> audit.onProcessed(group, record))) {
+      Tap protocol = group.endsWith("0") ? ProductClients.CLASSIC_GROUPS : ProductClients.NEWEST;
+      Tap commits =
+          isTransactional
+              ? new TransactionalCommits(audit, dice, this::topicId, this::nextOffsets)
+              : this::watchCommits;
+      try (Client client = world.site().connect(host, protocol, commits);
+          Subscription subscription = subscribe(client, group)) {
         while (!stopped.getAsBoolean()
             && world.nanos() < endNanos
             && subscription.failure() == null) {
@@ -75,9 +80,20 @@ final class GroupsFeature implements Feature {
     }
   }
 
+  private Subscription subscribe(Client client, String group) {
+    var consumption = client.topic(TOPIC).consume(group).sessionTimeout(Duration.ofSeconds(6));
+    return isTransactional
+        ? consumption.startExactlyOnce((record, _) -> audit.onProcessed(group, record))
+        : consumption.start(record -> audit.onProcessed(group, record));
+  }
+
+  private Uuid topicId() {
+    return world.image().topic(TOPIC).map(Topic::id).orElse(Uuid.ZERO);
+  }
+
   private void watchCommits(Exchange exchange) {
     if (exchange.request() instanceof OffsetCommitRequest request) {
-      Uuid topicId = world.image().topic(TOPIC).map(Topic::id).orElse(Uuid.ZERO);
+      Uuid topicId = topicId();
       List<GroupAudit.Commit> commits =
           request.topics().stream()
               .flatMap(topic -> topic.partitions().stream())
@@ -136,7 +152,7 @@ final class GroupsFeature implements Feature {
     world.attend();
     audit.onSealed(world.site().activeSegment(GroupAudit.TOPIC));
     audit.check(offsets, nextOffsets());
-    world.count("group audit");
+    world.count(prefix + "group audit");
   }
 
   @Override

@@ -94,7 +94,7 @@ final class RecordsFeature implements Feature {
   }
 
   private void produce(SimulatedHost host, BooleanSupplier stopped) throws InterruptedException {
-    try (Client client = world.site().connect(host, world.ledger().tap())) {
+    try (Client client = world.site().connect(host, world.ledger().tap(), world.lostResponses())) {
       while (!stopped.getAsBoolean()) {
         for (String topic : dice.tryPick(world.topics("")).stream().toList()) {
           for (int i = dice.between(1, 4); i > 0; i--) {

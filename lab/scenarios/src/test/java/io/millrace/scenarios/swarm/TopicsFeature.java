@@ -5,6 +5,7 @@ import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
+import io.millrace.client.internal.access.Machinery;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.scenarios.oracle.Checks;
@@ -71,7 +72,8 @@ final class TopicsFeature implements Feature {
             "set the default retention",
             client -> setDefault(client, "log.retention.ms", retentionMs())),
         new Deed.Handwork("edit server.properties", this::editFiles),
-        onTopic("rename", this::rename));
+        onTopic("rename", this::rename),
+        onTopic("undelete beside retries", this::undeleteBesideRetries));
   }
 
   private Deed onTopic(String name, BiConsumer<Client, String> action) {
@@ -194,11 +196,27 @@ final class TopicsFeature implements Feature {
 
   /// The running producers meet their own sequence numbers under the new name.
   private void rename(Client client, String name) {
+    deleteAndUndelete(client, name, false);
+  }
+
+  /// The producer retries its batches from before the deletion afterwards.
+  private void undeleteBesideRetries(Client client, String name) {
+    world.lostResponses().beginFor(Duration.ofSeconds(1));
+    try {
+      Machinery.of(client).host().clock().sleep(Duration.ofMillis(300));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return;
+    }
+    deleteAndUndelete(client, name, true);
+  }
+
+  private void deleteAndUndelete(Client client, String name, boolean keepsName) {
     delete(client, name, false);
     client.admin().topics().listDeleted().stream()
         .filter(topic -> topic.name().equals(name))
         .reduce((_, later) -> later)
-        .ifPresent(topic -> undelete(client, topic, false));
+        .ifPresent(topic -> undelete(client, topic, keepsName));
   }
 
   /// Also brings most deleted topics back, so that their records are checked.

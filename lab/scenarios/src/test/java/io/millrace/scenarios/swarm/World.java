@@ -51,6 +51,7 @@ final class World {
   private final List<Tap> bugs;
 
   private final Ledger ledger;
+  private final LostResponses lostResponses;
   private final List<Feature> features = new ArrayList<>();
   private final List<String> diary = new ArrayList<>();
 
@@ -65,6 +66,7 @@ final class World {
     this.simulation = simulation;
 
     this.ledger = new Ledger(simulation::nanos);
+    this.lostResponses = new LostResponses(simulation::nanos);
   }
 
   /// Runs `body` in a new simulation. A failure comes with the account of the run.
@@ -79,6 +81,10 @@ final class World {
             String.join("\n", e.getMessage(), String.join("\n", world.diary()), tasks), e);
       }
     }
+  }
+
+  LostResponses lostResponses() {
+    return lostResponses;
   }
 
   Simulation simulation() {
