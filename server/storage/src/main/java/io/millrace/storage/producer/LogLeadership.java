@@ -121,11 +121,13 @@ public final class LogLeadership {
   /// Whether a batch may be the first that arrives here of a producer that has begun again at 0.
   /// Its earlier batches may have gone to another topic of this name.
   boolean mayBeginAgain(ProducerState state, BatchCursor batch) {
-    return batch.baseSequence() == 0 || state.lastLeaderEpoch() < namesakeEpoch;
+    return batch.baseSequence() == 0
+        || state.mayHaveRestarted()
+        || state.lastLeaderEpoch() < namesakeEpoch;
   }
 
-  /// Reports a batch that is stored although it may be a retry. That happens once for a producer,
-  /// because its next batches follow this one.
+  /// Reports a batch that is stored although it may be a retry. Once it is appended, the next
+  /// batches of its producer follow it as usual.
   void warnOfDoubt(BatchCursor batch) {
     LOG.warn(
         "{} was undeleted, and stores the batches of producer {} from sequence {} on as new ones. If that producer was retrying them, they may be there twice",

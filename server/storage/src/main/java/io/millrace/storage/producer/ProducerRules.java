@@ -45,6 +45,9 @@ public final class ProducerRules {
       if (isRenamed
           || (leadership.goesBackAcrossUndelete(state, batch)
               && !isRetryAfterUndelete(state, batch, slot, leadership))) {
+        if (batch.baseSequence() == 0) {
+          state.noteRestart(); // This batch may still be refused, for example by a full disk.
+        }
         checkTransaction(producers, state, batch, guard);
         holdBackAfterRename(batch, leadership);
         if (!isRenamed || (renaming instanceof Renaming.WithNewId back && back.mayBeRetry(batch))) {
@@ -130,7 +133,7 @@ public final class ProducerRules {
       return null;
     }
     ProducerState present = producers.get(batch.producerId());
-    if (present == null || !renaming.isOutdated(present)) {
+    if (present == null || !renaming.isOutdated(present) || present.mayHaveRestarted()) {
       return null;
     }
     ProducerState earlier = renaming.earlier().find(batch.producerId());

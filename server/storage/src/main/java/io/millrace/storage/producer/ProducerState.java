@@ -240,6 +240,10 @@ public final class ProducerState {
     mayHaveRestarted = true;
   }
 
+  boolean mayHaveRestarted() {
+    return mayHaveRestarted;
+  }
+
   boolean isGapless() {
     return isGapless;
   }

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -95,6 +96,16 @@ final class UndeletedLogTest {
     for (int sequence = 0; sequence <= early; sequence++) {
       assertThat(send(sequence, "new").baseOffset()).isEqualTo(end + sequence);
     }
+  }
+
+  /// No transaction was verified, so the log refuses batch 0.
+  @Test
+  void noBatchIsDroppedBehindABatchZeroThatWasRefused() throws IOException {
+    ByteBuffer refused = Fixture.inTransaction(9, 0, 0, 1);
+    assertThatThrownBy(() -> log.append(refused, RETURN_EPOCH, AppendOrigin.CLIENT))
+        .hasMessageContaining("none was verified");
+
+    assertThat(send(5, "new").duplicate()).isFalse();
   }
 
   private void assertRetries(int first, String value) throws IOException {
