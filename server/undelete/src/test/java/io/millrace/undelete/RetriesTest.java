@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// After an undelete, a producer sends its second sequence number again, with other bytes.
+/// After an undelete, a producer sends its second record again, with a new timestamp.
 @Tag("slow")
 final class RetriesTest {
   private static final NewTopic TOPIC = NewTopic.of("a").withPartitions(1);
   private static final long PRODUCER = 7;
 
   @ParameterizedTest
-  @CsvSource({"false, 'first second'", "true, 'first second other'"})
+  @CsvSource({"false, 'first second'", "true, 'first second second'"})
   void itIsNewOnlyIfItsProducerMayHaveBegunAgainInANamesake(boolean hasNamesake, String stored) {
     List<String> warnings = new ArrayList<>();
     List<String> read =
@@ -63,7 +63,8 @@ final class RetriesTest {
               }
               topics.undelete(deleted, "a");
 
-              send(scenario, raw, 1, "other");
+              scenario.sleep(Duration.ofSeconds(1));
+              send(scenario, raw, 1, "second");
 
               read.addAll(raw.readAll("a", 0));
             }

@@ -28,11 +28,14 @@ final class LogAppends {
     boolean isLogAppendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
     if (batch.hasProducerId()) {
       var original =
-          ProducerRules.findUnderEarlierName(state.producers(), batch, state.leadership());
+          ProducerRules.findUnderEarlierName(
+              state.producers(), batch, state.leadership(), state.segments());
       if (original != null) {
         return duplicate(state, original.state(), original.slot(), isLogAppendTime);
       }
-      int slot = ProducerRules.checkClient(state.producers(), batch, guard, state.leadership());
+      int slot =
+          ProducerRules.checkClient(
+              state.producers(), batch, guard, state.leadership(), state.segments());
       if (slot != ProducerRules.NEW) {
         ProducerState producer = Objects.requireNonNull(state.producers().get(batch.producerId()));
         return duplicate(state, producer, slot, isLogAppendTime);

@@ -26,7 +26,11 @@ public final class LogLeadership {
   private static final int MAX_HELD_BACK = 1000;
 
   /// The first batch of a producer that this log does not know.
-  private record FirstBatch(long producerId, short producerEpoch, int baseSequence) {}
+  private record FirstBatch(long producerId, short producerEpoch, int baseSequence) {
+    static FirstBatch of(BatchCursor batch) {
+      return new FirstBatch(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
+    }
+  }
 
   private final TopicPartition partition;
   private final Clock clock;
@@ -118,12 +122,9 @@ public final class LogLeadership {
         && batch.baseSequence() <= state.lastSequence();
   }
 
-  /// Whether a batch may be the first that arrives here of a producer that has begun again at 0.
-  /// Its earlier batches may have gone to another topic of this name.
-  boolean mayBeginAgain(ProducerState state, BatchCursor batch) {
-    return batch.baseSequence() == 0
-        || state.mayHaveRestarted()
-        || state.lastLeaderEpoch() < namesakeEpoch;
+  /// Whether a producer may have begun again at 0: here, or in another topic of this name.
+  boolean mayHaveBegunAgain(ProducerState state) {
+    return state.mayHaveRestarted() || state.lastLeaderEpoch() < namesakeEpoch;
   }
 
   /// Reports a batch that is stored although it may be a retry. Once it is appended, the next
@@ -161,10 +162,15 @@ public final class LogLeadership {
     return tryHoldBackOnce(batch);
   }
 
+  /// Like [#tryHoldBackOnce], for a retry. That changes no state, so it may come any number of
+  /// times, for example in a request that keeps failing for another partition.
+  boolean tryHoldBackRetry(BatchCursor batch) {
+    return !heldBack.containsKey(FirstBatch.of(batch)) && tryHoldBackOnce(batch);
+  }
+
   /// Like [#tryHoldBack], at any time.
   boolean tryHoldBackOnce(BatchCursor batch) {
-    FirstBatch first =
-        new FirstBatch(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
+    FirstBatch first = FirstBatch.of(batch);
     if (heldBack.remove(first) != null) {
       return false;
     }

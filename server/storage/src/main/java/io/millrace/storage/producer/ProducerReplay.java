@@ -146,7 +146,7 @@ public final class ProducerReplay {
   }
 
   /// The position from which to read for records from `offset` on: that of an indexed batch, or 0.
-  private static int startOf(Segment segment, long offset) throws IOException {
+  static int startOf(Segment segment, long offset) throws IOException {
     if (offset <= segment.baseOffset()) {
       return 0;
     }

@@ -4,6 +4,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.InvalidBatchException;
 import io.millrace.storage.segment.EndMarker;
+import io.millrace.storage.segment.LogSegments;
 import org.jspecify.annotations.Nullable;
 
 /// The rules for appending a producer's next batch, and the marker that ends its transaction. They
@@ -35,7 +36,8 @@ public final class ProducerRules {
       ProducerStates producers,
       BatchCursor batch,
       VerificationGuard guard,
-      LogLeadership leadership) {
+      LogLeadership leadership,
+      LogSegments segments) {
     ProducerState state = producers.get(batch.producerId());
     short epoch = batch.producerEpoch();
     if (state != null) {
@@ -44,7 +46,7 @@ public final class ProducerRules {
       boolean isRenamed = renaming != null && renaming.isRestart(state, batch, slot);
       if (isRenamed
           || (leadership.goesBackAcrossUndelete(state, batch)
-              && !isRetryAfterUndelete(state, batch, slot, leadership))) {
+              && !isRetryAfterUndelete(state, batch, slot, leadership, segments))) {
         if (batch.baseSequence() == 0) {
           state.noteRestart(); // This batch may still be refused, for example by a full disk.
         }
@@ -103,22 +105,37 @@ public final class ProducerRules {
     return NEW;
   }
 
-  /// Tells a retry from a new batch of a producer that has begun again at 0. The same content
-  /// proves a retry, but other content proves nothing: KafkaJS gives a retry new timestamps, and
-  /// the topic may compress it differently. So the content decides only where the order of batches
-  /// cannot.
+  /// Tells a retry from a new batch with old sequence numbers. franz-go may begin again at 0, and
+  /// KafkaJS reuses the numbers of a batch that it has given up. In doubt the batch is new.
+  ///
+  /// Equal bytes prove a retry. Other bytes prove nothing: KafkaJS gives a retry new timestamps,
+  /// and the topic may compress it differently.
   ///
   /// @param slot of the remembered batch with the same sequence numbers, or -1
   private static boolean isRetryAfterUndelete(
-      ProducerState state, BatchCursor batch, int slot, LogLeadership leadership) {
+      ProducerState state,
+      BatchCursor batch,
+      int slot,
+      LogLeadership leadership,
+      LogSegments segments) {
+    if (batch.baseSequence() == 0) {
+      state.noteRestart(); // Even if it equals the original, the next ones may be new.
+    }
     if (state.isRetriedBy(batch, slot)) {
       return true;
-    } else if (leadership.mayBeginAgain(state, batch)) {
-      return false; // In doubt the batch is stored.
+    } else if (leadership.mayHaveBegunAgain(state)) {
+      return slot >= 0 && Originals.hasRecordsOf(segments, state.firstOffsetAt(slot), batch, true);
     }
+    boolean isRetry =
+        slot >= 0
+            ? Originals.hasRecordsOf(segments, state.firstOffsetAt(slot), batch, false)
+            : state.isBeforeWindow(
+                batch.producerEpoch(), batch.baseSequence(), batch.lastSequence());
     // A producer that has begun again sends its batch 0 before it retries this one.
-    holdBackAfterRename(batch, leadership);
-    return true;
+    if (isRetry && leadership.tryHoldBackRetry(batch)) {
+      throw heldBackAfterRename(batch);
+    }
+    return isRetry;
   }
 
   /// The batch of which another one is the retry.
@@ -128,7 +145,7 @@ public final class ProducerRules {
 
   /// Finds the original of a batch among those that a topic got when it had its name before.
   public static @Nullable Original findUnderEarlierName(
-      ProducerStates producers, BatchCursor batch, LogLeadership leadership) {
+      ProducerStates producers, BatchCursor batch, LogLeadership leadership, LogSegments segments) {
     if (!(leadership.renaming() instanceof Renaming.WithNewId renaming)) {
       return null;
     }
@@ -145,7 +162,8 @@ public final class ProducerRules {
     boolean isOlder =
         batch.baseSequence() != 0
             && earlier.isBeforeWindow(epoch, batch.baseSequence(), batch.lastSequence());
-    return (slot >= 0 || isOlder) && isRetryAfterUndelete(earlier, batch, slot, leadership)
+    return (slot >= 0 || isOlder)
+            && isRetryAfterUndelete(earlier, batch, slot, leadership, segments)
         ? new Original(earlier, isOlder ? BEFORE_WINDOW : slot)
         : null;
   }
@@ -153,11 +171,15 @@ public final class ProducerRules {
   /// Lets no batch overtake the first one under the new name, which may be on its way elsewhere.
   private static void holdBackAfterRename(BatchCursor batch, LogLeadership leadership) {
     if (batch.baseSequence() != 0 && leadership.tryHoldBackOnce(batch)) {
-      throw new InvalidBatchException(
-          ErrorCode.NOT_ENOUGH_REPLICAS,
-          "the topic was renamed or undeleted, and producer %d may have sent batches before sequence %d since; a retry will be accepted"
-              .formatted(batch.producerId(), batch.baseSequence()));
+      throw heldBackAfterRename(batch);
     }
+  }
+
+  private static InvalidBatchException heldBackAfterRename(BatchCursor batch) {
+    return new InvalidBatchException(
+        ErrorCode.NOT_ENOUGH_REPLICAS,
+        "the topic was renamed or undeleted, and producer %d may have sent batches before sequence %d since; a retry will be accepted"
+            .formatted(batch.producerId(), batch.baseSequence()));
   }
 
   private static int afterCut(BatchCursor batch, LogLeadership leadership) {
