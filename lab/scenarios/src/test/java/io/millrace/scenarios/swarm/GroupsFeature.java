@@ -65,7 +65,7 @@ final class GroupsFeature implements Feature {
       Tap protocol = group.endsWith("0") ? ProductClients.CLASSIC_GROUPS : ProductClients.NEWEST;
       Tap commits =
           isTransactional
-              ? new TransactionalCommits(audit, dice, this::topicId, this::nextOffsets)
+              ? new TransactionalCommits(audit, dice, this::topicId, world.site())
               : this::watchCommits;
       try (Client client = world.site().connect(host, protocol, commits);
           Subscription subscription = subscribe(client, group)) {
