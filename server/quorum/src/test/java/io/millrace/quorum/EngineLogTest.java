@@ -141,7 +141,12 @@ final class EngineLogTest {
   @Test
   void aNodeStartsAfterEachTornWrite() throws Exception {
     byte[] again = Arrays.copyOfRange(log, ends.get(ends.size() - 3), ends.get(ends.size() - 2));
-    for (int written : List.of(1, 2, again.length / 3, again.length - 1)) {
+    // One checksum in 256 ends with 0. Without that byte, the entry would still be whole.
+    int lastNonZero = again.length - 1;
+    while (again[lastNonZero] == 0) {
+      lastNonZero--;
+    }
+    for (int written : List.of(1, 2, again.length / 3, lastNonZero)) {
       Path open = only("log_inprogress_");
       byte[] whole = Files.readAllBytes(open);
       int end = scan(whole).end();
