@@ -163,8 +163,13 @@ public final class Entry {
             dueNanos == NEVER ? "" : ", due since %.3f".formatted(dueNanos / 1e9));
   }
 
+  /// Whether its excuse rests on a later record of its key.
+  boolean isReplaced() {
+    return excuse == Excuse.COMPACTION || excuse == Excuse.REMOVED_SUCCESSOR;
+  }
+
   void reconsiderReplacement() {
-    if (excuse == Excuse.COMPACTION || excuse == Excuse.REMOVED_SUCCESSOR) {
+    if (isReplaced()) {
       replacedBeforeRewind = excuse;
       excuse = null;
     }

@@ -1,5 +1,6 @@
 package io.millrace.scenarios.oracle;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -40,6 +41,34 @@ final class RewoundSuccessorTest {
     putBackDisks();
 
     assertEarlierValueIsMissed();
+  }
+
+  @Test
+  void aReplacedValueThatHasExpiredSinceMayStayGone() {
+    expireAndRestore("3500");
+
+    assertThatCode(history.without(0, 1, 3)::settle).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aReplacedValueThatHasNotExpiredMustReturn() {
+    expireAndRestore("4500");
+
+    assertThatThrownBy(history.without(0, 1, 3)::settle)
+        .hasMessageStartingWith("record 1 (")
+        .hasMessageContaining("is lost, and nothing has reported that");
+  }
+
+  /// Audits the topic with a retention that is lifted again, when the earlier value is 4 s old.
+  private void expireAndRestore(String retentionMs) {
+    history.write("a");
+    history.without().settle();
+    history.pass(1_000);
+    history.set("retention.ms", retentionMs);
+    history.without(0, 1).settle();
+    history.topic.forgetSettings();
+    history.set("cleanup.policy", "compact");
+    history.ledger.release(history.restoreBefore(3, 3));
   }
 
   private void putBackDisks() {

@@ -113,7 +113,7 @@ public final class TopicAudit {
       boolean mayBeDue =
           entry.dueNanos != Entry.NEVER || (entry.isTransactional && !entry.isAborted);
       if (entry.topic == topic && (mayBeDue || present.contains(entry))) {
-        entry.excuse = removal(entry).orElse(null);
+        entry.excuse = removalSinceReplacement(entry).or(() -> removal(entry)).orElse(null);
         entry.mayLeaveHole = mayLeaveHole(entry);
         // Compaction removes expired records without moving the start offset. A replica that was
         // behind keeps its older ones, and copies the gap.
@@ -256,15 +256,23 @@ public final class TopicAudit {
 
   /// The documented rule that may have removed a record.
   Optional<Excuse> removal(Entry entry) {
-    // Retention cannot reach a backdated record behind one that has to stay.
-    return anyRemoval(entry)
-        .filter(
-            excuse ->
-                excuse != Excuse.RETENTION_TIME
-                    || !present.contains(entry)
-                    || entry.offset
-                        < firstKept.computeIfAbsent(entry.partition, this::findFirstKept)
-                    || mayLeaveHole(entry));
+    return anyRemoval(entry).filter(excuse -> canReach(excuse, entry));
+  }
+
+  /// The rule that may have removed a record since compaction first excused it. Unlike compaction,
+  /// it still holds after a rewind that takes the later record back.
+  private Optional<Excuse> removalSinceReplacement(Entry entry) {
+    return entry.isReplaced()
+        ? ruleInForce(entry, 0).filter(excuse -> canReach(excuse, entry))
+        : Optional.empty();
+  }
+
+  /// Retention cannot reach a backdated record behind one that has to stay.
+  private boolean canReach(Excuse excuse, Entry entry) {
+    return excuse != Excuse.RETENTION_TIME
+        || !present.contains(entry)
+        || entry.offset < firstKept.computeIfAbsent(entry.partition, this::findFirstKept)
+        || mayLeaveHole(entry);
   }
 
   private long findFirstKept(int partition) {
@@ -285,8 +293,12 @@ public final class TopicAudit {
 
   /// @param minOffset the lowest offset that the record may have, if its offset is unknown
   private Optional<Excuse> ownRemoval(Entry entry, long minOffset) {
-    if (entry.excuse != null || entry.partition >= contents.ends.size()) {
-      return Optional.ofNullable(entry.excuse);
+    return Optional.ofNullable(entry.excuse).or(() -> ruleInForce(entry, minOffset));
+  }
+
+  private Optional<Excuse> ruleInForce(Entry entry, long minOffset) {
+    if (entry.partition >= contents.ends.size()) {
+      return Optional.empty();
     }
     return isExpiredTombstone(entry)
         ? Optional.of(Excuse.EXPIRED_TOMBSTONE)
