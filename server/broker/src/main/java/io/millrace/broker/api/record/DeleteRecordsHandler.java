@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /// Advances log start offsets (KIP-107). Records below them are no longer readable, and leave the
 /// disk with their segments. Responds once all live replicas have the new offset, so that the
 /// records cannot reappear under the next leader, or when the request times out.
+///
+/// A tiered partition gets its new start in the metadata first. If only its local log had it,
+/// readers would skip the records between the store and that log.
 ///
 /// Versions: 0 to 2 differ only in encoding; 2 is the first flexible one.
 public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsRequest> {
@@ -52,14 +56,26 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
   /// The outcome for one partition. `offset` is the new start of its log on all replicas.
   /// `partition` is null after a failure.
   private record Deletion(
-      int index, @Nullable LedPartition partition, long offset, ErrorCode error) {
+      int index, @Nullable LedPartition partition, long offset, boolean isTiered, ErrorCode error) {
     static Deletion failed(int index, ErrorCode error) {
-      return new Deletion(index, null, UNKNOWN_LOW_WATERMARK, error);
+      return new Deletion(index, null, UNKNOWN_LOW_WATERMARK, false, error);
     }
 
     boolean isDone() {
       return partition == null
-          || (partition.log().futureRemote() == null && partition.lowWatermark() >= offset);
+          || (!isTiered
+              && partition.log().futureRemote() == null
+              && partition.lowWatermark() >= offset);
+    }
+
+    /// The metadata hold the start of a tiered partition, whichever replica leads it.
+    Deletion commit(Deadline deadline) throws InterruptedException {
+      RemoteLog remote = partition == null ? null : partition.log().futureRemote();
+      if (partition == null || remote == null) {
+        return this;
+      }
+      ErrorCode outcome = remote.deleteBefore(offset, partition.leaderEpoch(), deadline);
+      return outcome == ErrorCode.NONE ? this : failed(index, outcome);
     }
 
     DeleteRecordsResponse.DeleteRecordsPartitionResult await(Deadline deadline)
@@ -67,15 +83,9 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
       if (partition == null) {
         return result(UNKNOWN_LOW_WATERMARK, error);
       }
-      RemoteLog remote = partition.log().futureRemote();
-      if (remote != null) {
-        // The metadata hold the start of a tiered partition, whichever replica leads it.
-        ErrorCode outcome = remote.deleteBefore(offset, partition.leaderEpoch(), deadline);
-        if (outcome != ErrorCode.NONE) {
-          return result(UNKNOWN_LOW_WATERMARK, outcome);
-        } else if (partition.log().remote() != null) {
-          return result(partition.log().firstOffset(), outcome);
-        }
+      RemoteLog remote = partition.log().remote();
+      if (remote != null && remote.startOffset() >= offset) {
+        return result(remote.startOffset(), ErrorCode.NONE);
       }
       ErrorCode outcome = partition.awaitDeleted(offset, deadline);
       return outcome == ErrorCode.NOT_LEADER_OR_FOLLOWER
@@ -106,13 +116,12 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     for (DeleteRecordsRequest.DeleteRecordsTopic topic : request.topics()) {
       List<Deletion> ofTopic = new ArrayList<>();
       for (DeleteRecordsRequest.DeleteRecordsPartition partition : topic.partitions()) {
-        ofTopic.add(begin(topic.name(), partition));
+        ofTopic.add(check(topic.name(), partition));
       }
       topics.add(topic.name());
       deletions.add(ofTopic);
     }
-    Set<LogHome> checkpointed = new HashSet<>();
-    deletions.forEach(ofTopic -> ofTopic.replaceAll(each -> persist(each, checkpointed)));
+    applyLocally(deletions, each -> !each.isTiered);
     Deadline deadline = clock.deadlineIn(Duration.ofMillis(Math.max(0, request.timeoutMs())));
     return deletions.stream().flatMap(List::stream).allMatch(Deletion::isDone)
         ? new Reply.Now(await(topics, deletions, deadline))
@@ -122,6 +131,12 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
   private static DeleteRecordsResponse await(
       List<String> topics, List<List<Deletion>> deletions, Deadline deadline)
       throws InterruptedException {
+    for (List<Deletion> ofTopic : deletions) {
+      for (int i = 0; i < ofTopic.size(); i++) {
+        ofTopic.set(i, ofTopic.get(i).commit(deadline));
+      }
+    }
+    applyLocally(deletions, Deletion::isTiered);
     List<DeleteRecordsResponse.DeleteRecordsTopicResult> results = new ArrayList<>();
     for (int i = 0; i < topics.size(); i++) {
       List<DeleteRecordsResponse.DeleteRecordsPartitionResult> ofTopic = new ArrayList<>();
@@ -137,8 +152,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     return DeleteRecordsResponse.builder().topics(results).build();
   }
 
-  /// Raises the start offset in memory.
-  private Deletion begin(String topic, DeleteRecordsRequest.DeleteRecordsPartition wanted) {
+  private Deletion check(String topic, DeleteRecordsRequest.DeleteRecordsPartition wanted) {
     int index = wanted.partitionIndex();
     if (TopicNames.isInternal(topic)) {
       // The coordinators would lose groups and transactions.
@@ -160,11 +174,28 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     if (offset < 0 || offset > highWatermark) {
       return Deletion.failed(index, ErrorCode.OFFSET_OUT_OF_RANGE);
     }
+    return new Deletion(index, partition, offset, partition.log().remote() != null, ErrorCode.NONE);
+  }
+
+  private static void applyLocally(List<List<Deletion>> deletions, Predicate<Deletion> isDue) {
+    deletions.forEach(ofTopic -> ofTopic.replaceAll(each -> isDue.test(each) ? raise(each) : each));
+    Set<LogHome> checkpointed = new HashSet<>();
+    deletions.forEach(
+        ofTopic ->
+            ofTopic.replaceAll(each -> isDue.test(each) ? persist(each, checkpointed) : each));
+  }
+
+  /// Raises the start offset in memory.
+  private static Deletion raise(Deletion deletion) {
+    LedPartition partition = deletion.partition;
+    if (partition == null) {
+      return deletion;
+    }
     try {
-      partition.log().followLogStartOffset(offset);
-      return new Deletion(index, partition, offset, ErrorCode.NONE);
+      partition.log().followLogStartOffset(deletion.offset);
+      return deletion;
     } catch (IOException e) {
-      return failed(index, partition, offset, e);
+      return failed(deletion.index, partition, deletion.offset, e);
     }
   }
 

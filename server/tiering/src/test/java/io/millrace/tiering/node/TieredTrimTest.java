@@ -1,0 +1,84 @@
+package io.millrace.tiering.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.broker.fixture.SimulatedCluster;
+import io.millrace.broker.fixture.StoreCluster;
+import io.millrace.client.Client;
+import io.millrace.protocol.TopicPartition;
+import io.millrace.simulator.SimulatedDisk;
+import io.millrace.simulator.StoreFaults.Fault;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// A trim beyond the uploaded records of a tiered partition takes effect in both tiers or in none.
+final class TieredTrimTest {
+  private static final String TOPIC = "tiered";
+
+  @Test
+  void aTrimWithoutAControllerLeavesNoHole() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      uploadHalf(site);
+      SimulatedCluster.Node leader = site.leader(TOPIC);
+      List<SimulatedCluster.Node> others =
+          site.cluster.nodes().stream().filter(each -> each.id() != leader.id()).toList();
+
+      site.run(
+          client -> {
+            assertThat(client.admin().topics().list()).isNotEmpty();
+            others.forEach(SimulatedCluster.Node::kill);
+            assertThatThrownBy(() -> trim(client)).hasMessageContaining("REQUEST_TIMED_OUT");
+          });
+      leader.kill();
+      site.store.faults().heal();
+      site.cluster.nodes().forEach(SimulatedCluster.Node::restart);
+      site.await(() -> site.archive(TOPIC).end() == 20);
+
+      assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(0, 20));
+    }
+  }
+
+  @Test
+  void anAcknowledgedTrimIsInBothTiers() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      uploadHalf(site);
+
+      site.run(TieredTrimTest::trim);
+
+      assertThat(site.archive(TOPIC).start()).isEqualTo(15);
+      assertThat(site.log(site.leader(TOPIC), TOPIC).logStartOffset()).isEqualTo(15);
+      site.store.faults().heal();
+      assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(15, 20));
+    }
+  }
+
+  @Test
+  void aTrimFreesAFullDiskWhileTheStoreIsDown() {
+    try (StoreCluster site = new StoreCluster(1)) {
+      uploadHalf(site);
+      site.write(TOPIC, 20, 500);
+      SimulatedDisk disk = site.leader(TOPIC).host().disk();
+      long full = disk.usedBytes();
+      disk.setCapacity(full);
+
+      site.run(client -> client.admin().topics().trim(Map.of(new TopicPartition(TOPIC, 0), 499L)));
+
+      site.await(() -> disk.usedBytes() < full - 50_000);
+      assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(499, 500));
+    }
+  }
+
+  private static void uploadHalf(StoreCluster site) {
+    site.create(TOPIC, 1, 1, StoreCluster.TIERED);
+    site.write(TOPIC, 0, 10);
+    site.await(() -> site.archive(TOPIC).isTiered() && site.archive(TOPIC).end() == 10);
+    site.store.faults().set(Fault.DOWN);
+    site.write(TOPIC, 10, 20);
+  }
+
+  private static void trim(Client client) {
+    client.admin().topics().trim(Map.of(new TopicPartition(TOPIC, 0), 15L));
+  }
+}
