@@ -46,7 +46,8 @@ public final class ProducerRules {
       boolean isRenamed = renaming != null && renaming.isRestart(state, batch, slot);
       if (isRenamed
           || (leadership.goesBackAcrossUndelete(state, batch)
-              && !isRetryAfterUndelete(state, batch, slot, leadership, segments))) {
+              && (hasEnded(state, batch, state, slot)
+                  || !isRetryAfterUndelete(state, batch, slot, leadership, segments)))) {
         if (batch.baseSequence() == 0) {
           state.noteRestart(); // This batch may still be refused, for example by a full disk.
         }
@@ -138,6 +139,18 @@ public final class ProducerRules {
     return isRetry;
   }
 
+  /// Whether a remembered batch belongs to a transaction that has ended. No client retries it then,
+  /// but KafkaJS reuses its sequence numbers if the application sends the same records again.
+  ///
+  /// @param slot in `remembered`, or -1
+  private static boolean hasEnded(
+      ProducerState present, BatchCursor batch, ProducerState remembered, int slot) {
+    return slot >= 0
+        && batch.isTransactional()
+        && (!present.isInTransaction()
+            || remembered.firstOffsetAt(slot) < present.currentTransactionFirstOffset());
+  }
+
   /// The batch of which another one is the retry.
   ///
   /// @param slot in `state`, or [#BEFORE_WINDOW]
@@ -163,6 +176,7 @@ public final class ProducerRules {
         batch.baseSequence() != 0
             && earlier.isBeforeWindow(epoch, batch.baseSequence(), batch.lastSequence());
     return (slot >= 0 || isOlder)
+            && !hasEnded(present, batch, earlier, slot)
             && isRetryAfterUndelete(earlier, batch, slot, leadership, segments)
         ? new Original(earlier, isOlder ? BEFORE_WINDOW : slot)
         : null;
