@@ -89,7 +89,7 @@ record TrimRequests(Cluster cluster) {
         } else if (error == ErrorCode.REQUEST_TIMED_OUT) {
           reason =
               Optional.of(
-                  "not all replicas of %s have confirmed it, so its records may return. Repeat it when they are in sync (%s)"
+                  "not all replicas of %s have confirmed it, or the controller has not if the topic is tiered. Its records may stay or return. Repeat it when 'millrace cluster status' shows no problem (%s)"
                       .formatted(partition, error));
         } else if (error.isRetriable()) {
           reason = Optional.of(error.toString());

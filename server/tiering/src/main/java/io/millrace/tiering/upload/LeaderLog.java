@@ -78,4 +78,9 @@ record LeaderLog(LedPartition led) implements LogPositions {
   public boolean isOnAllDisks(long offset) {
     return led.isOnAllDisks(offset);
   }
+
+  @Override
+  public long lowWatermark() {
+    return Math.max(0, led.lowWatermark());
+  }
 }

@@ -31,4 +31,7 @@ interface LogPositions {
 
   /// Whether all replicas have the records from `offset` on.
   boolean isOnAllDisks(long offset);
+
+  /// The lowest start offset of the replicas that may lead.
+  long lowWatermark();
 }

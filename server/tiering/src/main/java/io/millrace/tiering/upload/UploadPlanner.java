@@ -56,7 +56,8 @@ record UploadPlanner(Archive catalog, boolean hasBackup, boolean isOwnershipInFo
     PartitionArchive archive = target.archiveIn(catalog);
     boolean mayTier = !RewritePlanner.delaysTiering(target, archive, progress);
     boolean isTiered =
-        (policy.isTiered() && mayTier) || (archive.isTiered() && needsStore(target, archive));
+        (policy.isTiered() && mayTier)
+            || (archive.isTiered() && (needsStore(target, archive) || hidesRecords(log, archive)));
     PartitionArchiveRecord.Builder change =
         target
             .leadership()
@@ -103,6 +104,12 @@ record UploadPlanner(Archive catalog, boolean hasBackup, boolean isOwnershipInFo
   private static boolean needsStore(UploadTarget target, PartitionArchive archive) {
     return archive.start() < archive.restored().end()
         || !(target.policy().deletesOnDisable() || target.log().isOnAllDisks(archive.start()));
+  }
+
+  /// Whether a replica still has records below the start of a tiered partition. Only the catalog
+  /// hides them, so the end of tiering would undo a trim.
+  private static boolean hidesRecords(LogPositions log, PartitionArchive archive) {
+    return log.lowWatermark() < archive.start();
   }
 
   /// The end of the extents whose records this log has too. A backup follows the log.

@@ -9,7 +9,8 @@ import io.millrace.client.Client;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.SimulatedDisk;
 import io.millrace.simulator.StoreFaults.Fault;
-import java.util.List;
+import io.millrace.storage.log.PartitionLog;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -22,15 +23,8 @@ final class TieredTrimTest {
     try (StoreCluster site = new StoreCluster(3)) {
       uploadHalf(site);
       SimulatedCluster.Node leader = site.leader(TOPIC);
-      List<SimulatedCluster.Node> others =
-          site.cluster.nodes().stream().filter(each -> each.id() != leader.id()).toList();
 
-      site.run(
-          client -> {
-            assertThat(client.admin().topics().list()).isNotEmpty();
-            others.forEach(SimulatedCluster.Node::kill);
-            assertThatThrownBy(() -> trim(client)).hasMessageContaining("REQUEST_TIMED_OUT");
-          });
+      trimWithoutAController(site);
       leader.kill();
       site.store.faults().heal();
       site.cluster.nodes().forEach(SimulatedCluster.Node::restart);
@@ -68,6 +62,65 @@ final class TieredTrimTest {
       site.await(() -> disk.usedBytes() < full - 50_000);
       assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(499, 500));
     }
+  }
+
+  /// The partition is idle, so no record tells the leader what its followers have deleted.
+  @Test
+  void aTrimOutlastsTheEndOfTieringAndItsLeader() {
+    try (StoreCluster site = withInterval("10000")) {
+      // Rounds of uploads are at whole 10 s. Local retention runs every 5 s from a node's start.
+      passUntilSecond(site, 2);
+      site.cluster.nodes().forEach(SimulatedCluster.Node::kill);
+      site.cluster.nodes().forEach(SimulatedCluster.Node::restart);
+      site.await(site.cluster::isWhole);
+      site.create(TOPIC, 1, 3, Map.of("remote.storage.enable", "true"));
+      site.write(TOPIC, 0, 20);
+      site.await(() -> site.archive(TOPIC).isTiered() && site.archive(TOPIC).end() == 20);
+      passUntilSecond(site, 8);
+
+      site.run(TieredTrimTest::trim);
+      site.set(TOPIC, "remote.storage.enable", "false", "remote.log.delete.on.disable", "true");
+      site.await(() -> !site.archive(TOPIC).isTiered());
+      site.leader(TOPIC).kill();
+
+      assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(15, 20));
+    }
+  }
+
+  @Test
+  void aTrimThatFailsWhileTieringBeginsLeavesTheLogAsItIs() {
+    try (StoreCluster site = withInterval("600000")) {
+      site.create(TOPIC, 1, 1, Map.of());
+      site.write(TOPIC, 0, 20);
+      site.set(TOPIC, "remote.storage.enable", "true");
+      PartitionLog log = site.log(site.leader(TOPIC), TOPIC);
+      site.await(() -> log.futureRemote() != null);
+      assertThat(log.remote()).isNull();
+
+      trimWithoutAController(site);
+
+      assertThat(log.logStartOffset()).isZero();
+    }
+  }
+
+  private static StoreCluster withInterval(String ms) {
+    return new StoreCluster(3, "backup.interval.ms", ms, "remote.log.manager.task.interval.ms", ms);
+  }
+
+  private static void passUntilSecond(StoreCluster site, int ofTen) {
+    site.pass(Duration.ofMillis(Math.floorMod(ofTen * 1000L - site.host.clock().wallMs(), 10_000)));
+  }
+
+  private static void trimWithoutAController(StoreCluster site) {
+    int leader = site.leader(TOPIC).id();
+    site.run(
+        client -> {
+          assertThat(client.admin().topics().list()).isNotEmpty();
+          site.cluster.nodes().stream()
+              .filter(each -> each.id() != leader)
+              .forEach(SimulatedCluster.Node::kill);
+          assertThatThrownBy(() -> trim(client)).hasMessageContaining("REQUEST_TIMED_OUT");
+        });
   }
 
   private static void uploadHalf(StoreCluster site) {

@@ -26,6 +26,7 @@ final class PlannedPartition implements LogPositions {
   boolean isCurrent = true;
   boolean isOnAllDisks;
   long start;
+  long followerStart = Long.MAX_VALUE;
   long end;
   long compactedTo;
 
@@ -133,5 +134,10 @@ final class PlannedPartition implements LogPositions {
   @Override
   public boolean isOnAllDisks(long offset) {
     return isOnAllDisks;
+  }
+
+  @Override
+  public long lowWatermark() {
+    return Math.min(start, followerStart);
   }
 }

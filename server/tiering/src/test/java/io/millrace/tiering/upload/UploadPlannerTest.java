@@ -108,6 +108,23 @@ class UploadPlannerTest {
     assertThat(commitBounds().isTiered()).isTrue();
 
     partition.commit(PlannedPartition.LEADERSHIP.change().startOffset(10).build());
+    partition.start = 10;
+    assertThat(commitBounds().isTiered()).isFalse();
+  }
+
+  @Test
+  void tieringEndsOnlyWhenAllReplicasHaveFollowedATrim() {
+    partition.upload(2);
+    partition.tier();
+    partition.commit(PlannedPartition.LEADERSHIP.change().startOffset(15).build());
+    partition.isTiered = false;
+    partition.settings.put("remote.log.delete.on.disable", "true");
+    assertThat(commitBounds().isTiered()).isTrue();
+    partition.start = 15;
+    partition.followerStart = 0;
+    assertThat(commitBounds().isTiered()).isTrue();
+
+    partition.followerStart = 15;
     assertThat(commitBounds().isTiered()).isFalse();
   }
 

@@ -54,7 +54,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
   }
 
   /// The outcome for one partition. `offset` is the new start of its log on all replicas.
-  /// `partition` is null after a failure.
+  /// `partition` is null after a failure. `isTiered` includes a partition that is about to be.
   private record Deletion(
       int index, @Nullable LedPartition partition, long offset, boolean isTiered, ErrorCode error) {
     static Deletion failed(int index, ErrorCode error) {
@@ -174,7 +174,8 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
     if (offset < 0 || offset > highWatermark) {
       return Deletion.failed(index, ErrorCode.OFFSET_OUT_OF_RANGE);
     }
-    return new Deletion(index, partition, offset, partition.log().remote() != null, ErrorCode.NONE);
+    boolean isTiered = partition.log().futureRemote() != null;
+    return new Deletion(index, partition, offset, isTiered, ErrorCode.NONE);
   }
 
   private static void applyLocally(List<List<Deletion>> deletions, Predicate<Deletion> isDue) {
