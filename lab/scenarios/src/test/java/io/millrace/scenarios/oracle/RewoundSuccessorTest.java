@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A record that a rewind has taken back is no excuse for the loss of its key's earlier value.
 final class RewoundSuccessorTest {
@@ -57,6 +59,22 @@ final class RewoundSuccessorTest {
     assertThatThrownBy(history.without(0, 1, 3)::settle)
         .hasMessageStartingWith("record 1 (")
         .hasMessageContaining("is lost, and nothing has reported that");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplacedValueThatRetentionCannotReachMustReturn(boolean isCompactedAway) {
+    history.pass(100_000);
+    history.write("d");
+    history.writeBackdated("e");
+    history.write("f", "e");
+    history.without().settle();
+    history.set("retention.ms", "50000");
+    (isCompactedAway ? history.without(4) : history.without()).settle();
+    history.topic.forgetSettings();
+    history.ledger.release(history.restoreBefore(6, 6));
+
+    assertThatThrownBy(history.without(4, 6)::settle).hasMessageStartingWith("record 4 (");
   }
 
   /// Audits the topic with a retention that is lifted again, when the earlier value is 4 s old.

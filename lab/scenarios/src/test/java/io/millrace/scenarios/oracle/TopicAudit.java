@@ -256,23 +256,32 @@ public final class TopicAudit {
 
   /// The documented rule that may have removed a record.
   Optional<Excuse> removal(Entry entry) {
-    return anyRemoval(entry).filter(excuse -> canReach(excuse, entry));
+    // Retention cannot reach a backdated record behind one that has to stay.
+    return anyRemoval(entry)
+        .filter(
+            excuse ->
+                excuse != Excuse.RETENTION_TIME
+                    || !present.contains(entry)
+                    || isBeforeFirstKept(entry)
+                    || mayLeaveHole(entry));
   }
 
   /// The rule that may have removed a record since compaction first excused it. Unlike compaction,
   /// it still holds after a rewind that takes the later record back.
   private Optional<Excuse> removalSinceReplacement(Entry entry) {
-    return entry.isReplaced()
-        ? ruleInForce(entry, 0).filter(excuse -> canReach(excuse, entry))
-        : Optional.empty();
+    if (!entry.isReplaced()) {
+      return Optional.empty();
+    }
+    return ruleInForce(entry, 0)
+        .filter(
+            excuse ->
+                excuse != Excuse.RETENTION_TIME
+                    || isBeforeFirstKept(entry)
+                    || topic.mayExpireBeforeUpload(entry, contents.latestMs));
   }
 
-  /// Retention cannot reach a backdated record behind one that has to stay.
-  private boolean canReach(Excuse excuse, Entry entry) {
-    return excuse != Excuse.RETENTION_TIME
-        || !present.contains(entry)
-        || entry.offset < firstKept.computeIfAbsent(entry.partition, this::findFirstKept)
-        || mayLeaveHole(entry);
+  private boolean isBeforeFirstKept(Entry entry) {
+    return entry.offset < firstKept.computeIfAbsent(entry.partition, this::findFirstKept);
   }
 
   private long findFirstKept(int partition) {
