@@ -1,5 +1,6 @@
 package io.millrace.scenarios.swarm;
 
+import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.client.Client;
 import io.millrace.client.admin.DeletedTopic;
 import io.millrace.client.admin.SettingsOf;
@@ -73,7 +74,8 @@ final class TopicsFeature implements Feature {
             client -> setDefault(client, "log.retention.ms", retentionMs())),
         new Deed.Handwork("edit server.properties", this::editFiles),
         onTopic("rename", this::rename),
-        onTopic("undelete beside retries", this::undeleteBesideRetries));
+        onTopic("undelete beside retries", this::undeleteBesideRetries),
+        onTopic("trim and lose the leader", this::trimAndLoseLeader));
   }
 
   private Deed onTopic(String name, BiConsumer<Client, String> action) {
@@ -115,6 +117,32 @@ final class TopicsFeature implements Feature {
   }
 
   private void trim(Client client, String name) {
+    var _ = trimAnyPartition(client, name);
+  }
+
+  /// Whichever replica leads next has to know of the trim, with or without the store.
+  private void trimAndLoseLeader(Client client, String name) {
+    TopicPartition partition = trimAnyPartition(client, name);
+    if (dice.percent(50)) {
+      set(
+          world,
+          client,
+          name,
+          "remote.storage.enable",
+          "false",
+          "remote.log.delete.on.disable",
+          "true");
+    }
+    SimulatedCluster cluster = world.site().cluster();
+    for (SimulatedCluster.Node node : cluster.nodes()) {
+      if (node.isServing() && cluster.leads(node.address(), partition)) {
+        world.note("KILL " + node.name());
+        node.kill();
+      }
+    }
+  }
+
+  private TopicPartition trimAnyPartition(Client client, String name) {
     TopicView view = client.describe(name);
     TopicPartition partition = view.named(dice.between(0, view.partitions().size() - 1));
     List<Long> offsets =
@@ -122,6 +150,7 @@ final class TopicsFeature implements Feature {
             .sorted()
             .toList();
     dice.tryPick(offsets).ifPresent(offset -> trim(world, client, partition, offset));
+    return partition;
   }
 
   /// Deletes the records before an offset.
