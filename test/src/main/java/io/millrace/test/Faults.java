@@ -30,6 +30,12 @@ final class Faults {
     record LostResponse() implements Fault {}
   }
 
+  /// A fault that a request has taken.
+  ///
+  /// @param end when its delay is over, if it has one
+  /// @param round the number of earlier calls of [#clear]
+  record Taken(Fault fault, Deadline end, int round) {}
+
   private final ReentrantLock lock = new ReentrantLock();
 
   @GuardedBy("lock")
@@ -70,26 +76,34 @@ final class Faults {
     }
   }
 
-  /// Takes the fault for an incoming request; null if there is none.
-  @Nullable Fault next(ApiKey api) {
+  /// Takes the fault for an incoming request; null if there is none. A delay begins before [#left]
+  /// shows that, because a test may then advance the clock to end it.
+  @Nullable Taken take(ApiKey api, Clock clock) {
     lock.lock();
     try {
-      if (isRebalancing && api == ApiKey.HEARTBEAT) {
-        isRebalancing = false;
-        return new Fault.Refusal(ErrorCode.REBALANCE_IN_PROGRESS);
-      }
-      if (isRebalancing
-          && (api == ApiKey.CONSUMER_GROUP_HEARTBEAT
-              || api == ApiKey.SHARE_GROUP_HEARTBEAT
-              || api == ApiKey.STREAMS_GROUP_HEARTBEAT)) {
-        isRebalancing = false;
-        return new Fault.Refusal(ErrorCode.FENCED_MEMBER_EPOCH);
-      }
-      ArrayDeque<Fault> queue = pending.get(api);
-      return queue == null ? null : queue.pollFirst();
+      Fault fault = next(api);
+      Duration delay = fault instanceof Fault.Delay(var time) ? time : Duration.ZERO;
+      return fault == null ? null : new Taken(fault, clock.deadlineIn(delay), round);
     } finally {
       lock.unlock();
     }
+  }
+
+  @GuardedBy("lock")
+  private @Nullable Fault next(ApiKey api) {
+    if (isRebalancing && api == ApiKey.HEARTBEAT) {
+      isRebalancing = false;
+      return new Fault.Refusal(ErrorCode.REBALANCE_IN_PROGRESS);
+    }
+    if (isRebalancing
+        && (api == ApiKey.CONSUMER_GROUP_HEARTBEAT
+            || api == ApiKey.SHARE_GROUP_HEARTBEAT
+            || api == ApiKey.STREAMS_GROUP_HEARTBEAT)) {
+      isRebalancing = false;
+      return new Fault.Refusal(ErrorCode.FENCED_MEMBER_EPOCH);
+    }
+    ArrayDeque<Fault> queue = pending.get(api);
+    return queue == null ? null : queue.pollFirst();
   }
 
   /// Returns the number of pending faults.
@@ -102,25 +116,13 @@ final class Faults {
     }
   }
 
-  /// Returns a counter that changes whenever the faults are cleared.
-  int round() {
+  /// Waits until a delay is over or until the faults are cleared, because a stopping broker waits
+  /// for its requests in progress.
+  void await(Clock clock, Taken taken) throws InterruptedException {
     lock.lock();
     try {
-      return round;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Waits until the deadline or until the faults are cleared, because a stopping broker waits for
-  /// its requests in progress.
-  ///
-  /// @param begun the round before the fault was taken, which may already be over
-  void await(Clock clock, Deadline deadline, int begun) throws InterruptedException {
-    lock.lock();
-    try {
-      while (round == begun && !clock.isPast(deadline)) {
-        clock.await(lock, cleared, deadline);
+      while (round == taken.round && !clock.isPast(taken.end)) {
+        clock.await(lock, cleared, taken.end);
       }
     } finally {
       lock.unlock();

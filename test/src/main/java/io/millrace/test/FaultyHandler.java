@@ -39,16 +39,18 @@ final class FaultyHandler<Q extends ApiMessage> implements HandlerDecorator<Q> {
     if (isFromBroker(request, context) || context.clientId().equals(OBSERVER)) {
       return inner.handle(request, context);
     }
-    int round = faults.round();
-    return switch (faults.next(api())) {
-      case null -> inner.handle(request, context);
+    Faults.Taken taken = faults.take(api(), clock);
+    if (taken == null) {
+      return inner.handle(request, context);
+    }
+    return switch (taken.fault()) {
       case Fault.Refusal(ErrorCode error) ->
           ErrorResponses.of(request, error)
               .or(() -> inner.failure(error, context.version()))
               .<Reply>map(Reply.Now::new)
               .orElseGet(() -> new Reply.Close("the test refuses it with " + error));
-      case Fault.Delay(var time) -> {
-        faults.await(clock, clock.deadlineIn(time), round);
+      case Fault.Delay _ -> {
+        faults.await(clock, taken);
         yield inner.handle(request, context);
       }
       case Fault.Disconnect() -> new Reply.Close("the test injected a disconnect");

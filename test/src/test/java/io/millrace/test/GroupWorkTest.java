@@ -237,23 +237,18 @@ final class GroupWorkTest {
     broker.client().admin().groups().seek("exact", Map.of(NEWS, 2L));
     broker.client().admin().topics().trim(Map.of(NEWS, 4L));
     broker.delay(ApiKey.INIT_PRODUCER_ID, LONG, 1);
+    BlockingQueue<Map<TopicPartition, Long>> seen = new LinkedBlockingQueue<>();
     try (Client client = Client.connect(broker.bootstrap());
         Subscription _ =
-            client
-                .topic("news")
-                .consume("exact")
-                .partitions(List.of(0))
-                .startExactlyOnce((record, _) -> handled.add(record.offset()))) {
+            exactly(client, (_, _) -> seen.add(client.admin().groups().offsets("exact")))) {
       while (broker.faultsLeft() > 0) {
         Thread.onSpinWait();
       }
       broker.client().admin().groups().seek("exact", Map.of(NEWS, 5L));
-      broker.delay(ApiKey.TXN_OFFSET_COMMIT, Duration.ZERO, 2);
       broker.advance(LONG);
       client.topic("news").send("key", "value");
-      awaitHandled(5);
+      assertThat(seen.take()).as("the commit before the new record").containsEntry(NEWS, 5L);
     }
-    assertThat(broker.faultsLeft()).as("one commit is left out").isEqualTo(1);
   }
 
   private Subscription exactly(

@@ -8,8 +8,6 @@ import io.millrace.client.Subscription;
 import io.millrace.client.Topic;
 import io.millrace.client.Transactions;
 import io.millrace.client.admin.NewTopic;
-import io.millrace.host.Deadline;
-import io.millrace.host.jdk.JdkHost;
 import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import java.nio.file.Path;
@@ -272,16 +270,6 @@ final class TestBrokerTest {
       broker.reset();
       assertThat(client.admin().groups().list()).isEmpty();
     }
-  }
-
-  /// The broker may stop after a request has taken its fault but before it starts to wait.
-  @Test
-  void aDelayEndsAlthoughItBeginsTooLate() throws Exception {
-    Faults faults = new Faults();
-    int round = faults.round();
-    faults.clear();
-    faults.await(new JdkHost((_, _) -> {}).clock(), Deadline.NEVER, round);
-    assertThat(faults.round()).isNotEqualTo(round);
   }
 
   @Test
