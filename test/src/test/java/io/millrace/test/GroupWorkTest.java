@@ -240,13 +240,19 @@ final class GroupWorkTest {
     BlockingQueue<Map<TopicPartition, Long>> seen = new LinkedBlockingQueue<>();
     try (Client client = Client.connect(broker.bootstrap());
         Subscription _ =
-            exactly(client, (_, _) -> seen.add(client.admin().groups().offsets("exact")))) {
+            exactly(
+                client,
+                (record, _) -> {
+                  handled.add(record.offset());
+                  seen.add(client.admin().groups().offsets("exact"));
+                })) {
       while (broker.faultsLeft() > 0) {
         Thread.onSpinWait();
       }
       broker.client().admin().groups().seek("exact", Map.of(NEWS, 5L));
       broker.advance(LONG);
       client.topic("news").send("key", "value");
+      assertThat(handled.take()).isEqualTo(5);
       assertThat(seen.take()).as("the commit before the new record").containsEntry(NEWS, 5L);
     }
   }
