@@ -46,8 +46,7 @@ public final class ProducerRules {
       boolean isRenamed = renaming != null && renaming.isRestart(state, batch, slot);
       if (isRenamed
           || (leadership.goesBackAcrossUndelete(state, batch)
-              && (hasEnded(state, batch, state, slot)
-                  || !isRetryAfterUndelete(state, batch, slot, leadership, segments)))) {
+              && !isRetryAfterUndelete(state, state, batch, slot, leadership, segments))) {
         if (batch.baseSequence() == 0) {
           state.noteRestart(); // This batch may still be refused, for example by a full disk.
         }
@@ -112,13 +111,19 @@ public final class ProducerRules {
   /// Equal bytes prove a retry. Other bytes prove nothing: KafkaJS gives a retry new timestamps,
   /// and the topic may compress it differently.
   ///
+  /// @param state the producer under the name that the batch was sent to; `present` unless the
+  ///   topic has had another name in between
   /// @param slot of the remembered batch with the same sequence numbers, or -1
   private static boolean isRetryAfterUndelete(
+      ProducerState present,
       ProducerState state,
       BatchCursor batch,
       int slot,
       LogLeadership leadership,
       LogSegments segments) {
+    if (slot >= 0 && batch.isTransactional() && hasEnded(present, state.firstOffsetAt(slot))) {
+      return false;
+    }
     if (batch.baseSequence() == 0) {
       state.noteRestart(); // Even if it equals the original, the next ones may be new.
     }
@@ -139,16 +144,10 @@ public final class ProducerRules {
     return isRetry;
   }
 
-  /// Whether a remembered batch belongs to a transaction that has ended. No client retries it then,
-  /// but KafkaJS reuses its sequence numbers if the application sends the same records again.
-  ///
-  /// @param slot in `remembered`, or -1
-  private static boolean hasEnded(
-      ProducerState present, BatchCursor batch, ProducerState remembered, int slot) {
-    return slot >= 0
-        && batch.isTransactional()
-        && (!present.isInTransaction()
-            || remembered.firstOffsetAt(slot) < present.currentTransactionFirstOffset());
+  /// Whether the transaction of the batch at an offset has ended. No client retries that batch
+  /// then, but KafkaJS reuses its sequence numbers if the application sends the same records again.
+  private static boolean hasEnded(ProducerState producer, long offset) {
+    return !producer.isInTransaction() || offset < producer.currentTransactionFirstOffset();
   }
 
   /// The batch of which another one is the retry.
@@ -176,8 +175,7 @@ public final class ProducerRules {
         batch.baseSequence() != 0
             && earlier.isBeforeWindow(epoch, batch.baseSequence(), batch.lastSequence());
     return (slot >= 0 || isOlder)
-            && !hasEnded(present, batch, earlier, slot)
-            && isRetryAfterUndelete(earlier, batch, slot, leadership, segments)
+            && isRetryAfterUndelete(present, earlier, batch, slot, leadership, segments)
         ? new Original(earlier, isOlder ? BEFORE_WINDOW : slot)
         : null;
   }
