@@ -13,6 +13,8 @@ import io.millrace.storage.log.PartitionLog;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A trim beyond the uploaded records of a tiered partition takes effect in both tiers or in none.
 final class TieredTrimTest {
@@ -73,15 +75,35 @@ final class TieredTrimTest {
       site.cluster.nodes().forEach(SimulatedCluster.Node::kill);
       site.cluster.nodes().forEach(SimulatedCluster.Node::restart);
       site.await(site.cluster::isWhole);
-      site.create(TOPIC, 1, 3, Map.of("remote.storage.enable", "true"));
-      site.write(TOPIC, 0, 20);
-      site.await(() -> site.archive(TOPIC).isTiered() && site.archive(TOPIC).end() == 20);
+      uploadAll(site);
       passUntilSecond(site, 8);
 
-      site.run(TieredTrimTest::trim);
-      site.set(TOPIC, "remote.storage.enable", "false", "remote.log.delete.on.disable", "true");
+      trimAndEndTiering(site);
+      assertThat(site.cluster.nodes().stream().map(node -> site.log(node, TOPIC).logStartOffset()))
+          .as("the followers are behind")
+          .containsExactlyInAnyOrder(0L, 0L, 15L);
       site.await(() -> !site.archive(TOPIC).isTiered());
       site.leader(TOPIC).kill();
+
+      assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(15, 20));
+    }
+  }
+
+  /// @param second varies the distance to the next regular checkpoint
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4})
+  void aTrimOutlastsTheEndOfTieringAndAPowerCut(int second) {
+    try (StoreCluster site = new StoreCluster(3)) {
+      uploadAll(site);
+      passUntilSecond(site, second);
+      SimulatedCluster.Node leader = site.leader(TOPIC);
+
+      trimAndEndTiering(site);
+      site.await(() -> !site.archive(TOPIC).isTiered());
+      site.cluster.nodes().forEach(SimulatedCluster.Node::crash);
+      site.cluster.nodes().stream()
+          .filter(each -> each.id() != leader.id())
+          .forEach(SimulatedCluster.Node::restart);
 
       assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(15, 20));
     }
@@ -121,6 +143,17 @@ final class TieredTrimTest {
               .forEach(SimulatedCluster.Node::kill);
           assertThatThrownBy(() -> trim(client)).hasMessageContaining("REQUEST_TIMED_OUT");
         });
+  }
+
+  private static void uploadAll(StoreCluster site) {
+    site.create(TOPIC, 1, 3, Map.of("remote.storage.enable", "true"));
+    site.write(TOPIC, 0, 20);
+    site.await(() -> site.archive(TOPIC).isTiered() && site.archive(TOPIC).end() == 20);
+  }
+
+  private static void trimAndEndTiering(StoreCluster site) {
+    site.run(TieredTrimTest::trim);
+    site.set(TOPIC, "remote.storage.enable", "false", "remote.log.delete.on.disable", "true");
   }
 
   private static void uploadHalf(StoreCluster site) {
