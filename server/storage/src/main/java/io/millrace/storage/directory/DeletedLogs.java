@@ -10,6 +10,7 @@ import io.millrace.storage.checkpoint.DirectoryCheckpoint;
 import io.millrace.storage.checkpoint.SwapMark;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.file.PartitionMetadata;
 import io.millrace.storage.log.LogHome;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.producer.LogFiles;
@@ -97,7 +98,10 @@ public final class DeletedLogs {
     Path path = directory.resolve(partition.toString());
     if (state != null && state.offsets().end() == 0) {
       // No flush has made its segment's name durable, and a log without one counts as damaged.
+      // If a power loss undoes the rename, only its own name and topic id tell whose log it is.
+      PartitionMetadata.force(disk, path);
       disk.forceDirectory(path);
+      home.names().force();
     }
     if (state == null) {
       disk.delete(path.resolve(DirectoryCheckpoint.FILE));

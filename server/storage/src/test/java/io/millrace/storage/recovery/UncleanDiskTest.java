@@ -543,6 +543,29 @@ final class UncleanDiskTest {
                 .contains(0L));
   }
 
+  /// Each attempt keeps other unforced blocks and names.
+  @Test
+  void aNewLogIsFoundIfAPowerLossUndoesItsMoveToTheTrash() {
+    for (int attempt = 0; attempt < 20; attempt++) {
+      Uuid id = new Uuid(7, attempt);
+      run(
+          () -> {
+            LogDirectory directory = LogDirectory.open(host, FIRST, options);
+            directory.trashLog(
+                directory.openLog(Fixture.PARTITION, id, Fixture.CONFIG).partition(), id);
+          });
+      cutPower();
+
+      var key = new DeletedLogs.Key(id, Fixture.PARTITION.partition());
+      run(
+          () -> {
+            LogDirectory directory = LogDirectory.open(host, FIRST, options);
+            directory.trashLog(Fixture.PARTITION, id);
+            assertThat(directory.deletedLogs().inspect(key)).isPresent();
+          });
+    }
+  }
+
   @Test
   void aDiskThatIsAwayIsNotTakenForBadSectors() {
     options = Fixture.OPTIONS;
