@@ -19,9 +19,11 @@ record UploadPlanner(Archive catalog, boolean hasBackup, boolean isOwnershipInFo
 
   /// The next extent of new records; empty if the archive has reached the target.
   Optional<Job> nextAppend(UploadTarget target) {
-    long from = target.archiveIn(catalog).end();
+    PartitionArchive archive = target.archiveIn(catalog);
+    long from = archive.end();
     long to = target.endOffset();
-    return from < to
+    // Any other archive begins above its log. If it had extents, tiering would keep that start.
+    return from < to && (archive.isTiered() || target.policy().isBackedUp())
         ? Optional.of(new Job(Job.Source.APPEND, from, to, target.log().bytesBetween(from, to)))
         : Optional.empty();
   }
