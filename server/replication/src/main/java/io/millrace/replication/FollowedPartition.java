@@ -414,7 +414,8 @@ public final class FollowedPartition implements HostedPartition {
       awaited = null;
     }
     if (!keepsOlderRecords && answer.logStartOffset() > log.logStartOffset()) {
-      replica.followStart(Math.min(answer.logStartOffset(), log.logEndOffset()));
+      long start = Math.min(answer.logStartOffset(), log.logEndOffset());
+      replica.raiseStart(() -> log.followLogStartOffset(start));
     }
     replica.raise(Math.min(answer.highWatermark(), log.logEndOffset()));
     return isAdmitted ? Progress.CONTINUE : Progress.RETRY;

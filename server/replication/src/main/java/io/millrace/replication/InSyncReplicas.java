@@ -256,15 +256,14 @@ final class InSyncReplicas {
     return Optional.of(proposal);
   }
 
-  /// Whether a replica with all records is out of sync because it has some below `leaderStart` too.
+  /// Whether a replica with all records has some below `leaderStart` too.
   boolean awaitsDeletion(long leaderStart, long leaderEnd) {
-    return !isComplete()
-        && followers.values().stream()
-            .anyMatch(
-                each ->
-                    !mayBeInSync(each.brokerId)
-                        && each.endOffset() == leaderEnd
-                        && each.startOffset() < leaderStart);
+    for (FollowerProgress each : followers.values()) {
+      if (each.endOffset() == leaderEnd && each.startOffset() < leaderStart) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// A replica may replace this leader as soon as it is in sync, as in a drain. While nothing is

@@ -122,6 +122,7 @@ final class LeaderFetcher {
 
                 @Override
                 public void onNewStart() {
+                  checkpoints.request(slot);
                   onFlushed(Wakeups.NOW);
                 }
               });
@@ -296,7 +297,6 @@ final class LeaderFetcher {
       lock.unlock();
     }
     append(deliveries);
-    deliveries.forEach(each -> checkpoints.request(each.slot()));
     // Responses that have arrived together share a flush and a report.
     if (!from.hasResponse()) {
       flush(options.hasOneDirectory() && !from.hasInput() && clock.isPast(mayFlushFrom));

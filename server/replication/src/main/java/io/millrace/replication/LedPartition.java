@@ -528,7 +528,7 @@ public final class LedPartition implements HostedPartition {
   }
 
   /// A follower ignores this log's start while the topic is tiered. If tiering ends and no record
-  /// comes, it would never hear of that start again, and could not join the ISR.
+  /// comes, it would never hear of that start again, and could not confirm a trim or join the ISR.
   private void repeatStartIfAwaited() {
     lock.lock();
     try {
@@ -707,14 +707,25 @@ public final class LedPartition implements HostedPartition {
   /// Returns `NONE` on success, `REQUEST_TIMED_OUT` when `deadline` has passed, or
   /// `NOT_LEADER_OR_FOLLOWER` when the leadership has ended.
   public ErrorCode awaitDeleted(long offset, Deadline deadline) throws InterruptedException {
+    while (true) {
+      // Nothing wakes this task when a replica dies, so it rechecks periodically.
+      ErrorCode outcome =
+          awaitLowWatermark(offset, clock.deadlineIn(TOUCH_CHECK).earlier(deadline));
+      if (outcome != ErrorCode.REQUEST_TIMED_OUT || clock.isPast(deadline)) {
+        return outcome;
+      }
+      repeatStartIfAwaited();
+    }
+  }
+
+  private ErrorCode awaitLowWatermark(long offset, Deadline deadline) throws InterruptedException {
     lock.lock();
     try {
       while (!closed && inSync.lowWatermark(log.logStartOffset(), requiredReplicas()) < offset) {
         if (clock.isPast(deadline)) {
           return ErrorCode.REQUEST_TIMED_OUT;
         }
-        // Nothing wakes this task when a replica dies, so it rechecks periodically.
-        clock.await(lock, advanced, clock.deadlineIn(TOUCH_CHECK).earlier(deadline));
+        clock.await(lock, advanced, deadline);
       }
       return closed ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
     } finally {

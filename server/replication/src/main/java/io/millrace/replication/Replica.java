@@ -168,13 +168,23 @@ public final class Replica {
     highWatermark = offset;
   }
 
-  /// Raises the log start offset of a follower. It needs a checkpoint afterwards.
-  void followStart(long offset) throws IOException {
+  /// Something that may raise the log start offset.
+  public interface StartChange<E extends Exception> {
+    void run() throws E;
+  }
+
+  /// Runs a change. A follower reports its new start only after a checkpoint.
+  public <E extends Exception> void raiseStart(StartChange<E> change) throws E {
     starting.lock();
+    long start = log.logStartOffset();
+    long checkpointed = checkpointedStart;
     try {
       checkpointedStart = durableStart();
-      log.followLogStartOffset(offset);
+      change.run();
     } finally {
+      if (log.logStartOffset() == start) {
+        checkpointedStart = checkpointed;
+      }
       starting.unlock();
     }
   }

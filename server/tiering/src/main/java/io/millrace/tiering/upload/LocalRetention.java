@@ -5,7 +5,6 @@ import io.millrace.replication.HostedPartition;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.OffsetRange;
 import io.millrace.storage.log.CompactionHolds;
-import io.millrace.storage.log.LogHome;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.RemoteLog;
 import io.millrace.storage.repair.StoreHoles;
@@ -13,10 +12,8 @@ import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,29 +35,13 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
             each ->
                 each.knowsLeaderStart() || each.log().firstOffset() <= each.log().logStartOffset())
         .forEach(hosted::add);
-    Set<LogHome> withNewStarts = new LinkedHashSet<>();
     for (HostedPartition each : hosted) {
-      PartitionLog log = each.log();
-      if (log.remote() != null) {
-        long start = log.logStartOffset();
-        run(
-            log,
-            policies.computeIfAbsent(each.name().topic(), name -> TopicPolicy.of(context, name)));
-        if (log.firstOffset() > start && log.logStartOffset() > start) {
-          withNewStarts.add(log.home());
-        }
+      if (each.log().remote() != null && !each.log().hangs()) {
+        TopicPolicy policy =
+            policies.computeIfAbsent(each.name().topic(), name -> TopicPolicy.of(context, name));
+        // Tiering may end once the followers have reported their starts, so those must be durable.
+        each.replica().raiseStart(() -> run(each.log(), policy));
       }
-    }
-    withNewStarts.forEach(LocalRetention::checkpoint);
-  }
-
-  /// Tiering may end once the replicas have the start of the store. From then on nothing else hides
-  /// trimmed records after a crash.
-  private static void checkpoint(LogHome directory) {
-    try {
-      directory.checkpoints().writeIfChanged();
-    } catch (IOException e) {
-      LOG.warn("Cannot store the new start offsets of tiered partitions yet: {}", e.getMessage());
     }
   }
 

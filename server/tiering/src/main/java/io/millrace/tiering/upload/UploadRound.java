@@ -8,12 +8,15 @@ import io.millrace.metadata.controller.archive.AlterArchive;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.metadata.record.PartitionArchiveRecord;
 import io.millrace.replication.LedPartition;
+import io.millrace.storage.log.LogHome;
 import io.millrace.storage.repair.StoreHoles;
 import io.millrace.tiering.Catalog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -33,6 +36,7 @@ record UploadRound(
   void commitBounds(long nowMs) throws IOException, InterruptedException {
     UploadPlanner planner = context.planner();
     List<MetadataRecord> changes = new ArrayList<>();
+    Map<LogHome, List<MetadataRecord>> ends = new LinkedHashMap<>();
     for (RoundTargets.Led each : targets.partitions()) {
       Optional<PartitionArchiveRecord> change =
           planner.boundsChange(each.target(), rewrites.progressOf(each.led()), nowMs);
@@ -40,10 +44,33 @@ record UploadRound(
         PartitionArchive before = each.target().archiveIn(planner.catalog());
         new LogLosses(context)
             .beforeChange(each.led(), each.target().policy(), before, change.get());
-        changes.add(change.get());
+        if (before.isTiered() && change.get().mode() != PartitionArchive.TIERED) {
+          ends.computeIfAbsent(each.led().log().home(), _ -> new ArrayList<>()).add(change.get());
+        } else {
+          changes.add(change.get());
+        }
+      }
+    }
+    for (var each : ends.entrySet()) {
+      if (tryCheckpoint(each.getKey())) {
+        changes.addAll(each.getValue());
       }
     }
     reports.commitAll(changes);
+  }
+
+  /// After the end of tiering, nothing but the start of a log hides its trimmed records.
+  private static boolean tryCheckpoint(LogHome directory) {
+    if (directory.health().state().hangs()) {
+      return false;
+    }
+    try {
+      directory.checkpoints().writeIfChanged();
+      return true;
+    } catch (IOException e) {
+      LOG.warn("Tiering ends when the start offsets can be stored: {}. Retrying", e.getMessage());
+      return false;
+    }
   }
 
   /// Empties the backups of logs whose first records were restored. Call only while the store
