@@ -18,6 +18,10 @@ import java.util.Optional;
 ///
 /// Reads never wait for the store. One that lacks data starts a download and is [Read.Pending].
 public interface RemoteLog {
+  /// Whether the topic has `remote.storage.enable`. Otherwise the partition stays tiered only while
+  /// it needs the store.
+  boolean isEnabled();
+
   /// The log start offset of the partition.
   long startOffset();
 

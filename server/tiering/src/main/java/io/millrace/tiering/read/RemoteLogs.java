@@ -88,11 +88,13 @@ public record RemoteLogs(
       return last.log;
     }
 
+    boolean isEnabled() {
+      return logs.topics.apply(topic).get(TopicKeys.REMOTE_STORAGE_ENABLE);
+    }
+
     @Nullable RemoteLog ifEnabled() {
       PartitionArchive archive = logs.catalog.committed().archive().of(topicId, partition);
-      return logs.topics.apply(topic).get(TopicKeys.REMOTE_STORAGE_ENABLE)
-          ? new View(this, new ArchivedLog(archive, logs.downloads))
-          : null;
+      return isEnabled() ? new View(this, new ArchivedLog(archive, logs.downloads)) : null;
     }
   }
 
@@ -103,6 +105,11 @@ public record RemoteLogs(
           .flatMap(extent -> extent.holes().stream())
           .map(Holes::rangeOf)
           .toList();
+    }
+
+    @Override
+    public boolean isEnabled() {
+      return source.isEnabled();
     }
 
     @Override

@@ -144,7 +144,7 @@ final class UploadBatch implements AutoCloseable {
         || (job.source() == Job.Source.APPEND && job.from() < log.reshaping().compactedTo())) {
       change.compactedMs(context.clock().wallMs());
     }
-    if (job.source() == Job.Source.APPEND && !archive.isTiered()) {
+    if (job.source() == Job.Source.APPEND && (!archive.isTiered() || archive.extents().isEmpty())) {
       followStart(led, job, archive, change);
     }
     done.add(new Done(change, written.extent(), written.index(), object));

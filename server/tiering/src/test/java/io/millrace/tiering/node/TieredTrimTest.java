@@ -10,6 +10,7 @@ import io.millrace.protocol.TopicPartition;
 import io.millrace.simulator.SimulatedDisk;
 import io.millrace.simulator.StoreFaults.Fault;
 import io.millrace.storage.log.PartitionLog;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A trim beyond the uploaded records of a tiered partition takes effect in both tiers or in none.
 final class TieredTrimTest {
   private static final String TOPIC = "tiered";
+  private static final int PARTITIONS = 60;
 
   @Test
   void aTrimWithoutAControllerLeavesNoHole() {
@@ -123,6 +125,82 @@ final class TieredTrimTest {
 
       assertThat(log.logStartOffset()).isZero();
     }
+  }
+
+  /// Tiering begins while the controller commits the partitions one by one.
+  @ParameterizedTest
+  @ValueSource(ints = {20, 100, 200})
+  void aTrimOutlastsTheBeginningOfTiering(int msBeforeRound) {
+    try (StoreCluster site = new StoreCluster(3, "backup.enable", "false")) {
+      site.create(TOPIC, PARTITIONS, 1, Map.of("internal.segment.bytes", "1100"));
+      site.run(client -> TieringSwitchesTest.write(client, TOPIC, PARTITIONS, 0, 20));
+      site.pass(Duration.ofMillis(3_000 + Math.floorMod(300 - site.host.clock().wallMs(), 1_000)));
+      site.set(TOPIC, "remote.storage.enable", "true");
+
+      site.run(
+          client -> {
+            sleepUntilRound(site, client, msBeforeRound);
+            TieringSwitchesTest.trim(client, TOPIC, PARTITIONS, 15);
+          });
+      site.pass(Duration.ofSeconds(10));
+
+      assertThat(site.records(TOPIC)).hasSize(5 * PARTITIONS);
+    }
+  }
+
+  @Test
+  void tieringGoesOnWhileAFollowerCannotStoreItsStart() {
+    try (StoreCluster site = new StoreCluster(3)) {
+      uploadAll(site);
+      site.pass(Duration.ofSeconds(10));
+      SimulatedCluster.Node follower = site.cluster.node(site.leader(TOPIC).id() % 3 + 1);
+      follower.host().disk().faults().hang(Path.of("/data0/millrace-checkpoint.tmp"));
+
+      trimAndEndTiering(site);
+      site.pass(Duration.ofSeconds(3));
+      assertThat(site.archive(TOPIC).isTiered()).isTrue();
+
+      follower.host().disk().faults().heal();
+      site.await(() -> !site.archive(TOPIC).isTiered());
+    }
+  }
+
+  /// A follower may still take the partition for tiered when it hears of the new start.
+  @ParameterizedTest
+  @ValueSource(ints = {-8, 0, 4, 8})
+  void aTrimBesideTheEndOfTieringReachesAllReplicas(int msBeforeRound) {
+    try (StoreCluster site = new StoreCluster(3)) {
+      // The leader is then the controller, and hears of the end first.
+      site.create("other", 1, 3, Map.of());
+      uploadAll(site);
+      for (SimulatedCluster.Node from : site.cluster.nodes()) {
+        site.cluster.nodes().stream()
+            .filter(to -> to.id() != from.id())
+            .forEach(
+                to ->
+                    site.simulation.network().delay(from.name(), to.name(), Duration.ofMillis(2)));
+      }
+      passUntilSecond(site, 0);
+      site.pass(Duration.ofMillis(300));
+      site.set(TOPIC, "remote.storage.enable", "false", "remote.log.delete.on.disable", "true");
+
+      site.run(
+          client -> {
+            client.topic(TOPIC).read().untilEnd().close();
+            sleepUntilRound(site, client, msBeforeRound);
+            trim(client);
+          });
+
+      assertThat(site.cluster.nodes())
+          .allMatch(node -> site.log(node, TOPIC).logStartOffset() == 15);
+    }
+  }
+
+  /// Fetches the metadata first, so that the next request leaves at once.
+  private static void sleepUntilRound(StoreCluster site, Client client, int msBefore)
+      throws InterruptedException {
+    assertThat(client.describe(TOPIC).partitions()).isNotEmpty();
+    site.sleep(Duration.ofMillis(Math.floorMod(-site.host.clock().wallMs(), 1_000) - msBefore));
   }
 
   private static StoreCluster withInterval(String ms) {

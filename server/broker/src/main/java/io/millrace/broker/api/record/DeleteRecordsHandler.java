@@ -84,13 +84,14 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
         return result(UNKNOWN_LOW_WATERMARK, error);
       }
       RemoteLog remote = partition.log().remote();
-      if (remote != null && remote.startOffset() >= offset) {
+      // When tiering ends, only the starts of the replicas count.
+      if (remote != null && remote.isEnabled() && remote.startOffset() >= offset) {
         return result(remote.startOffset(), ErrorCode.NONE);
       }
       ErrorCode outcome = partition.awaitDeleted(offset, deadline);
       return outcome == ErrorCode.NOT_LEADER_OR_FOLLOWER
           ? result(UNKNOWN_LOW_WATERMARK, outcome)
-          : result(partition.lowWatermark(), outcome);
+          : result(Math.min(partition.lowWatermark(), partition.log().firstOffset()), outcome);
     }
 
     private DeleteRecordsResponse.DeleteRecordsPartitionResult result(
@@ -131,12 +132,10 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
   private static DeleteRecordsResponse await(
       List<String> topics, List<List<Deletion>> deletions, Deadline deadline)
       throws InterruptedException {
-    for (List<Deletion> ofTopic : deletions) {
-      for (int i = 0; i < ofTopic.size(); i++) {
-        ofTopic.set(i, ofTopic.get(i).commit(deadline));
-      }
-    }
+    commit(deletions, deadline);
     applyLocally(deletions, Deletion::isTiered);
+    // Tiering begins with the start of the local log, and may have begun in between.
+    commit(deletions, deadline);
     List<DeleteRecordsResponse.DeleteRecordsTopicResult> results = new ArrayList<>();
     for (int i = 0; i < topics.size(); i++) {
       List<DeleteRecordsResponse.DeleteRecordsPartitionResult> ofTopic = new ArrayList<>();
@@ -150,6 +149,15 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
               .build());
     }
     return DeleteRecordsResponse.builder().topics(results).build();
+  }
+
+  private static void commit(List<List<Deletion>> deletions, Deadline deadline)
+      throws InterruptedException {
+    for (List<Deletion> ofTopic : deletions) {
+      for (int i = 0; i < ofTopic.size(); i++) {
+        ofTopic.set(i, ofTopic.get(i).commit(deadline));
+      }
+    }
   }
 
   private Deletion check(String topic, DeleteRecordsRequest.DeleteRecordsPartition wanted) {
