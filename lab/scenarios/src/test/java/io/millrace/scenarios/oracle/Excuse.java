@@ -5,7 +5,7 @@ package io.millrace.scenarios.oracle;
 public enum Excuse {
   /// An operator has tried to trim the partition beyond the record.
   TRIM,
-  /// The record was in the store when tiering was turned off.
+  /// A replica had the record only in the store when tiering was turned off.
   END_OF_TIERING,
   /// The record is older than `retention.ms`.
   RETENTION_TIME,

@@ -71,8 +71,12 @@ final class ExcusesTest {
       case END_OF_TIERING ->
           firstIsRemoved(
               history -> {
-                history.topic.applyTiering(0, true, true, 1);
-                history.topic.applyTiering(0, false, true, 1);
+                history.topic.applyTiering(0, true, true, 3);
+                history.topic.partition(0).noteLocalStart(1);
+                history.topic.applyTiering(0, false, true, 3);
+                // What leaves the disks after tiering is on again has to be in the store.
+                history.topic.applyTiering(0, true, true, 3);
+                history.topic.partition(0).noteLocalStart(3);
               });
       case RETENTION_TIME -> firstIsRemoved(history -> history.set("retention.ms", "2000"));
       case RETENTION_SIZE -> firstIsRemoved(history -> history.set("retention.bytes", "600"));

@@ -13,11 +13,14 @@ import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
 import io.millrace.protocol.record.RecordBatches;
 import io.millrace.protocol.record.RecordCursor;
+import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +52,12 @@ public final class Ledger {
 
   /// The reported losses of topics whose records are not in the ledger.
   private final List<Loss> otherLosses = new ArrayList<>();
+
+  private record TieredReplica(RemoteLog remote, long start) {}
+
+  /// As last seen, because reading a topic's settings at every step is slow.
+  private final IdentityHashMap<PartitionLog, TieredReplica> tieredReplicas =
+      new IdentityHashMap<>();
 
   private ClusterImage watched = ClusterImage.EMPTY;
   private boolean isRewinding;
@@ -255,6 +264,19 @@ public final class Ledger {
       topic.noteUploads(image.archive(), nanos());
     }
     applySettings(site);
+  }
+
+  /// Notes where a replica begins on its disk, if its node knows tiering to be on.
+  public void watch(PartitionLog replica) {
+    TopicLedger topic = topics.get(replica.topicId());
+    RemoteLog remote = replica.remote();
+    if (topic == null || remote == null) {
+      return;
+    }
+    TieredReplica now = new TieredReplica(remote, replica.logStartOffset());
+    if (!now.equals(tieredReplicas.put(replica, now)) && remote.isEnabled()) {
+      topic.partition(replica.partition().partition()).noteLocalStart(now.start);
+    }
   }
 
   /// Notes the settings that are in force now.

@@ -90,7 +90,13 @@ public final class TopicLedger {
     /// The offsets of the trims that are in progress.
     private final List<Long> openTrims = new ArrayList<>();
 
-    /// Where the store ended when tiering was turned off.
+    /// The highest start that a replica has had on its disk while tiering was on.
+    private long leftDisksTo;
+
+    /// Where the store ended when tiering was turned off; 0 while it is on.
+    private long endingStoreEnd;
+
+    /// The records before it were only in the store for some replica when tiering was turned off.
     private long untieredTo;
 
     /// Those two offsets from before each rewind, after which other records may get the offsets.
@@ -109,11 +115,22 @@ public final class TopicLedger {
           new Cut(Excuse.END_OF_TIERING, untieredTo, nanos));
     }
 
+    /// Notes where a replica begins on its disk, while its node knows tiering to be on.
+    void noteLocalStart(long offset) {
+      leftDisksTo = Math.max(leftDisksTo, offset);
+      updateUntiered();
+    }
+
+    private void updateUntiered() {
+      untieredTo = Math.max(untieredTo, Math.min(endingStoreEnd, leftDisksTo));
+    }
+
     /// Limits the trims so far to the records that were sent by now.
     void closeCuts(long nanos) {
       cutsUntil(nanos).filter(cut -> cut.offset > 0).forEach(earlierCuts::add);
       trimmedTo = 0;
       untieredTo = 0;
+      endingStoreEnd = 0;
     }
 
     /// The first offset from `from` on that no record is known to have.
@@ -214,7 +231,10 @@ public final class TopicLedger {
   void applyTiering(int index, boolean isEnabled, boolean isTiered, long storeEnd) {
     PartitionLedger partition = partition(index);
     if (partition.wasTieredBySetting && !isEnabled) {
-      partition.untieredTo = Math.max(partition.untieredTo, storeEnd);
+      partition.endingStoreEnd = Math.max(partition.endingStoreEnd, storeEnd);
+      partition.updateUntiered();
+    } else if (isEnabled && isTiered) {
+      partition.endingStoreEnd = 0;
     }
     partition.wasTiered |= isTiered;
     partition.wasTieredBySetting = isTiered && (isEnabled || partition.wasTieredBySetting);

@@ -1,5 +1,6 @@
 package io.millrace.scenarios.swarm;
 
+import io.millrace.broker.BrokerServer;
 import io.millrace.broker.fixture.SimulatedCluster;
 import io.millrace.client.Client;
 import io.millrace.host.StoreAddress;
@@ -45,7 +46,7 @@ final class StoreFeature implements Feature {
   public void configureTopic(String topic, Map<String, String> settings) {
     if (!settings.containsKey("cleanup.policy") && dice.percent(50)) {
       settings.put("remote.storage.enable", "true");
-      settings.put("local.retention.bytes", dice.any("0", "0", "5000"));
+      settings.put("local.retention.bytes", dice.any("0", "0", "5000", "-2"));
     }
   }
 
@@ -96,6 +97,19 @@ final class StoreFeature implements Feature {
   private void takeAway() {
     world.note("store outage");
     store.faults().set(StoreFaults.Fault.DOWN);
+  }
+
+  @Override
+  public void watch() {
+    for (SimulatedCluster.Node node : world.site().cluster().nodes()) {
+      node.server()
+          .map(BrokerServer::partitions)
+          .ifPresent(
+              partitions -> {
+                partitions.led().forEach(each -> world.ledger().watch(each.log()));
+                partitions.followed().forEach(each -> world.ledger().watch(each.log()));
+              });
+    }
   }
 
   @Override
