@@ -698,6 +698,50 @@ final class UndeleteTest {
     }
   }
 
+  @Test
+  void anOldCopyOfTheOnlyDiskIsUsedOnlyIfTheOperatorAcceptsIt() {
+    try (ClusterFixture scenario = new ClusterFixture(3)) {
+      run(scenario, (client, _) -> fill(client, "a", 1, "1"));
+      scenario.pass(Duration.ofSeconds(10));
+      Node node = scenario.leader("a");
+      SimulatedDisk disk = node.host().disk();
+      var old = disk.backUp(DATA);
+      run(
+          scenario,
+          (client, topics) -> {
+            client.topic("a").send("key", "2");
+            topics.delete("a");
+          });
+      scenario.pass(Duration.ofSeconds(10));
+      node.crash();
+      disk.restore(DATA, old);
+
+      // At the second start the directory no longer counts as rolled back.
+      for (int start = 0; start < 2; start++) {
+        restart(scenario, List.of(node));
+        run(
+            scenario,
+            (_, topics) ->
+                assertThatThrownBy(() -> topics.undelete("a"))
+                    .hasMessageContaining("has no complete copy"));
+        scenario.pass(Duration.ofSeconds(10));
+        node.crash();
+      }
+      restart(scenario, List.of(node));
+      List<Path> marks =
+          disk.files(DATA).stream().filter(file -> file.endsWith("millrace-rolled-back")).toList();
+      assertThat(marks).singleElement().asString().contains("-trash/");
+      disk.tamper(marks.getFirst(), Optional.empty());
+
+      run(
+          scenario,
+          (client, topics) -> {
+            topics.undelete("a");
+            assertThat(read(client, "a")).containsExactly("1");
+          });
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"true, false", "false, false", "true, true", "false, true"})
   void theNextTransactionDoesNotDecideOneInARenamedTopic(boolean commits, boolean isOldProtocol) {

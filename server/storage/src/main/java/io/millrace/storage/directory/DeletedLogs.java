@@ -44,6 +44,7 @@ public final class DeletedLogs {
   private final Disk disk;
   private final Path directory;
   private final LogLoader loader;
+  private final RollbackMark rollback;
   private final Map<Key, Path> paths =
       new ConcurrentSkipListMap<>(
           Comparator.comparing(Key::topicId).thenComparingInt(Key::partition));
@@ -69,11 +70,12 @@ public final class DeletedLogs {
     }
   }
 
-  DeletedLogs(LogHome home, Path directory, LogLoader loader) {
+  DeletedLogs(LogHome home, Path directory, LogLoader loader, RollbackMark rollback) {
     this.home = home;
     this.disk = home.host().disk();
     this.directory = directory;
     this.loader = loader;
+    this.rollback = rollback;
   }
 
   /// Notes a directory that was found at startup.
@@ -160,6 +162,7 @@ public final class DeletedLogs {
     disk.rename(kept, path);
     forget(key);
     disk.delete(path.resolve(DirectoryCheckpoint.FILE));
+    disk.delete(path.resolve(RollbackMark.FILE));
     disk.forceDirectory(directory);
   }
 
@@ -207,10 +210,38 @@ public final class DeletedLogs {
     return LogNames.departed(String.valueOf(kept.getFileName()), SUFFIX).orElseThrow();
   }
 
-  /// Checks a kept log against its checkpoint. Empty if there is no such log, or if it lacks data.
+  /// Marks the logs that were not open until their deletion: an older copy of the disk may have
+  /// shortened them.
+  void markRolledBack() throws IOException {
+    for (Path kept : paths.values()) {
+      try {
+        if (!isSealed(kept)) {
+          disk.open(kept.resolve(RollbackMark.FILE), Disk.OpenMode.CREATE_IF_MISSING).close();
+          disk.forceDirectory(kept);
+        }
+      } catch (NoSuchFileException _) {
+        LOG.debug("{} was removed or brought back meanwhile", kept);
+      }
+    }
+  }
+
+  private boolean isSealed(Path kept) throws IOException {
+    return stateOf(kept).filter(CheckpointedLog::isExact).isPresent();
+  }
+
+  /// Checks a kept log against its checkpoint. Empty if there is no such log, or if it may lack
+  /// data.
   public Optional<Intact> inspect(Key key) throws IOException {
     Path kept = paths.get(key);
     if (kept == null || !disk.exists(kept) || disk.exists(kept.resolve(LogNames.DAMAGED))) {
+      return Optional.empty();
+    }
+    Path mark = kept.resolve(RollbackMark.FILE);
+    if (disk.exists(mark) || (rollback.isPending() && !isSealed(kept))) {
+      LOG.warn(
+          "{} comes from an older copy of its disk, and may lack records. To undelete its topic from it anyway, remove {}",
+          kept,
+          mark);
       return Optional.empty();
     }
     LogFiles files = LogFiles.listed(disk, kept);

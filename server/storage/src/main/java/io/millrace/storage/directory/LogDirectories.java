@@ -247,7 +247,7 @@ public final class LogDirectories implements Closeable {
   public void settleRollbacks(BooleanSupplier areHandled) {
     for (LogDirectory directory : online()) {
       if (directory.rollback().hasFile() && areHandled.getAsBoolean()) {
-        directory.rollback().deleteFile();
+        directory.rollback().deleteFile(directory.deletedLogs());
       }
     }
   }

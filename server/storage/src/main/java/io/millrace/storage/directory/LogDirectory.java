@@ -163,7 +163,7 @@ public final class LogDirectory implements Closeable {
         new LogLoader(home, path, options.maxProducersPerPartition(), knownOffsets, preparation);
     this.rollback = new RollbackMark(home, path);
     this.futures = new FutureLogs(home, path, loader);
-    this.deleted = new DeletedLogs(home, path, loader);
+    this.deleted = new DeletedLogs(home, path, loader, rollback);
     this.jobs = new DirectoryJobs(host.tasks(), host.clock(), health);
     this.housekeeping =
         new Housekeeping(
