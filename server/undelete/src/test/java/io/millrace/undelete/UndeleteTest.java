@@ -698,17 +698,24 @@ final class UndeleteTest {
     }
   }
 
-  @Test
-  void anOldCopyOfTheOnlyDiskIsUsedOnlyIfTheOperatorAcceptsIt() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOldCopyOfTheOnlyDiskIsUsedOnlyIfTheOperatorAcceptsIt(boolean isOfEarlierDeletion) {
     try (ClusterFixture scenario = new ClusterFixture(3)) {
       run(scenario, (client, _) -> fill(client, "a", 1, "1"));
-      scenario.pass(Duration.ofSeconds(10));
       Node node = scenario.leader("a");
+      if (isOfEarlierDeletion) {
+        run(scenario, (_, topics) -> topics.delete("a"));
+      }
+      scenario.pass(Duration.ofSeconds(10));
       SimulatedDisk disk = node.host().disk();
       var old = disk.backUp(DATA);
       run(
           scenario,
           (client, topics) -> {
+            if (isOfEarlierDeletion) {
+              topics.undelete("a");
+            }
             client.topic("a").send("key", "2");
             topics.delete("a");
           });

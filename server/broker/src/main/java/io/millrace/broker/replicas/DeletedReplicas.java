@@ -87,6 +87,8 @@ final class DeletedReplicas {
       for (DeletedLogs.Key key : directory.deletedLogs().all()) {
         follow(directory.deletedLogs(), key, image, unknown);
       }
+      // The registration tells whether the directory was rolled back.
+      directory.deletedLogs().markIfRolledBack();
     } catch (IOException e) {
       LOG.error("Cannot update the deleted topics in {}: {}", directory.path(), e.getMessage());
     }

@@ -55,6 +55,8 @@ public final class DeletedLogs {
   /// The sizes of the logs whose files are being removed.
   private final Map<Path, Long> leaving = new ConcurrentSkipListMap<>();
 
+  private volatile boolean hasMarked;
+
   /// Identifies a kept log.
   public record Key(Uuid topicId, int partition) {}
 
@@ -210,34 +212,36 @@ public final class DeletedLogs {
     return LogNames.departed(String.valueOf(kept.getFileName()), SUFFIX).orElseThrow();
   }
 
-  /// Marks the logs that were not open until their deletion: an older copy of the disk may have
-  /// shortened them.
-  void markRolledBack() throws IOException {
-    for (Path kept : paths.values()) {
-      try {
-        if (!isSealed(kept)) {
+  /// Marks all logs, once, if the directory was rolled back. Unlike a replica, they cannot catch
+  /// up. Even one that was closed cleanly may be from an earlier deletion of its topic.
+  public void markIfRolledBack() throws IOException {
+    if (awaitsMarks()) {
+      for (Path kept : paths.values()) {
+        if (disk.exists(kept)) {
           disk.open(kept.resolve(RollbackMark.FILE), Disk.OpenMode.CREATE_IF_MISSING).close();
           disk.forceDirectory(kept);
         }
-      } catch (NoSuchFileException _) {
-        LOG.debug("{} was removed or brought back meanwhile", kept);
       }
+      hasMarked = true;
     }
   }
 
-  private boolean isSealed(Path kept) throws IOException {
-    return stateOf(kept).filter(CheckpointedLog::isExact).isPresent();
+  boolean awaitsMarks() {
+    return rollback.isSet() && !hasMarked;
   }
 
   /// Checks a kept log against its checkpoint. Empty if there is no such log, or if it may lack
   /// data.
   public Optional<Intact> inspect(Key key) throws IOException {
     Path kept = paths.get(key);
-    if (kept == null || !disk.exists(kept) || disk.exists(kept.resolve(LogNames.DAMAGED))) {
+    if (kept == null
+        || awaitsMarks()
+        || !disk.exists(kept)
+        || disk.exists(kept.resolve(LogNames.DAMAGED))) {
       return Optional.empty();
     }
     Path mark = kept.resolve(RollbackMark.FILE);
-    if (disk.exists(mark) || (rollback.isPending() && !isSealed(kept))) {
+    if (disk.exists(mark)) {
       LOG.warn(
           "{} comes from an older copy of its disk, and may lack records. To undelete its topic from it anyway, remove {}",
           kept,

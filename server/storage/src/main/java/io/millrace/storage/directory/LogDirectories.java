@@ -246,8 +246,10 @@ public final class LogDirectories implements Closeable {
   /// Lets the next start forget the rollbacks, if all replicas have acted on them.
   public void settleRollbacks(BooleanSupplier areHandled) {
     for (LogDirectory directory : online()) {
-      if (directory.rollback().hasFile() && areHandled.getAsBoolean()) {
-        directory.rollback().deleteFile(directory.deletedLogs());
+      if (directory.rollback().hasFile()
+          && !directory.deletedLogs().awaitsMarks()
+          && areHandled.getAsBoolean()) {
+        directory.rollback().deleteFile();
       }
     }
   }

@@ -19,7 +19,6 @@ final class RollbackMark {
   private final Path directory;
   private volatile boolean isSet;
   private volatile boolean hasFile;
-  private volatile boolean isSettled;
 
   RollbackMark(LogHome home, Path directory) {
     this.home = home;
@@ -37,17 +36,11 @@ final class RollbackMark {
     return isSet;
   }
 
-  /// Whether it is set, and the logs have yet to act on it.
-  boolean isPending() {
-    return isSet && !isSettled;
-  }
-
   boolean hasFile() {
     return hasFile;
   }
 
   void set() {
-    isSettled = false;
     isSet = true;
     try {
       disk.open(directory.resolve(FILE), Disk.OpenMode.CREATE_IF_MISSING).close();
@@ -60,15 +53,12 @@ final class RollbackMark {
     }
   }
 
-  /// Deletes the file, after a checkpoint has made the changes of the logs durable. The logs of
-  /// deleted topics cannot catch up, so they get a mark of their own.
-  void deleteFile(DeletedLogs deleted) {
+  /// Deletes the file, after a checkpoint has made the changes of the logs durable.
+  void deleteFile() {
     try {
-      deleted.markRolledBack();
       home.checkpoints().write();
       disk.delete(directory.resolve(FILE));
       hasFile = false;
-      isSettled = true;
     } catch (DiskFullException e) {
       LOG.debug("No space for a checkpoint of {}", directory, e);
     } catch (IOException e) {
