@@ -538,6 +538,12 @@ public final class FollowedPartition implements HostedPartition {
   /// possible now, and not worth waiting for.
   @GuardedBy("lock")
   private Optional<Progress> resume(long leaderStart) throws IOException {
+    RemoteLog whole = log.remote();
+    if (whole != null && whole.isEnding()) {
+      // What this replica skipped would be lost as soon as it leads.
+      awaited = null;
+      return Optional.empty();
+    }
     RemoteLog remote =
         awaited != null && awaited.endOffset() >= leaderStart ? awaited : skipped(leaderStart);
     awaited = null;

@@ -261,7 +261,10 @@ final class PartitionFetch implements HostedPartition.Watcher, Runnable {
     long start = session.reader().isReplica() ? current.log().logStartOffset() : -1;
     RemoteLog remote = current.log().remote();
     boolean isMoved =
-        position.fetchOffset() < start && remote != null && remote.endOffset() >= start;
+        position.fetchOffset() < start
+            && remote != null
+            && remote.endOffset() >= start
+            && !remote.isEnding();
     return FetchedPartition.failed(
         key,
         isMoved ? ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE : ErrorCode.OFFSET_OUT_OF_RANGE,

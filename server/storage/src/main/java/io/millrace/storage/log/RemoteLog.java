@@ -18,9 +18,9 @@ import java.util.Optional;
 ///
 /// Reads never wait for the store. One that lacks data starts a download and is [Read.Pending].
 public interface RemoteLog {
-  /// Whether the topic has `remote.storage.enable`. Otherwise the partition stays tiered only while
-  /// it needs the store.
-  boolean isEnabled();
+  /// Whether the next round of uploads may end tiering: it is turned off, and no restored record is
+  /// left. Reads the topic's settings, so it is not for hot paths.
+  boolean isEnding();
 
   /// The log start offset of the partition.
   long startOffset();

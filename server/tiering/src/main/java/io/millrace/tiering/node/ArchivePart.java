@@ -17,6 +17,7 @@ import io.millrace.listeners.route.Guard;
 import io.millrace.listeners.route.Route;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.SharedSettings;
+import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.replication.Replica;
 import io.millrace.storage.log.PartitionLog;
@@ -45,12 +46,16 @@ import org.slf4j.LoggerFactory;
 final class ArchivePart implements Part, ReplicaHook {
   private static final Logger LOG = LoggerFactory.getLogger(ArchivePart.class);
 
+  /// Between two passes of local retention, however often the catalog changes.
+  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(250);
+
   private final UploadContext context;
   private final Buckets buckets;
   private final RemoteLogs remoteLogs;
   private final Seeding seeding;
   private final Archiver archiver;
   private final LocalRetention retention;
+  private final ClusterMetadata metadata;
   private final BackupMaintenance maintenance;
   private final List<Route<?>> routes;
   private final List<Tasks.Task> tasks = new ArrayList<>();
@@ -64,7 +69,7 @@ final class ArchivePart implements Part, ReplicaHook {
   ArchivePart(BrokerServices broker) {
     Node node = broker.node();
     Host host = node.host();
-    ClusterMetadata metadata = broker.metadata();
+    metadata = broker.metadata();
     Catalog catalog =
         new ControllerCatalog(
             node.id(), broker::brokerEpoch, metadata, broker.controller().channel(), host.clock());
@@ -179,17 +184,19 @@ final class ArchivePart implements Part, ReplicaHook {
         context
             .host()
             .tasks()
-            .startDedicated(
-                "local retention",
-                () ->
-                    repeat(
-                        () -> {
-                          retention.run();
-                          return context
-                              .host()
-                              .clock()
-                              .deadlineIn(context.settings().interval().dividedBy(2));
-                        })));
+            .startDedicated("local retention", () -> repeat(this::applyLocalRetention)));
+  }
+
+  /// Images share a catalog that has not changed.
+  @SuppressWarnings("ReferenceEquality")
+  private Deadline applyLocalRetention() throws InterruptedException {
+    Clock clock = context.host().clock();
+    Archive before = metadata.committed().archive();
+    boolean isAwaited = retention.run();
+    Deadline next = clock.deadlineIn(context.settings().interval().dividedBy(2));
+    return isAwaited && metadata.awaitInForce(image -> image.archive() != before, next)
+        ? clock.deadlineIn(SHORTEST_PAUSE).earlier(next)
+        : next;
   }
 
   private void repeat(Round round) throws InterruptedException {

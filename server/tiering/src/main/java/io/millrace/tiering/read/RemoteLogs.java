@@ -108,8 +108,8 @@ public record RemoteLogs(
     }
 
     @Override
-    public boolean isEnabled() {
-      return source.isEnabled();
+    public boolean isEnding() {
+      return startOffset() >= log.archive().restored().end() && !source.isEnabled();
     }
 
     @Override
@@ -196,8 +196,7 @@ public record RemoteLogs(
     public RemoteLog forFollower(long leaderStart) {
       PartitionArchive archive = log.archive();
       long restoredEnd = archive.restored().end();
-      if (leaderStart > restoredEnd
-          || source.logs.topics.apply(source.topic).get(TopicKeys.REMOTE_STORAGE_ENABLE)) {
+      if (leaderStart > restoredEnd || source.isEnabled()) {
         return this;
       }
       // No producer goes on after a restore, so a follower needs no extent to begin there.

@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
 public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog> reliableEnd) {
   private static final Logger LOG = LoggerFactory.getLogger(LocalRetention.class);
 
-  /// Looks at all replicas once.
-  public void run() {
+  /// Looks at all replicas once. Returns whether any is tiered although its topic is not. A trim
+  /// may wait until such a replica has the new start.
+  public boolean run() {
     Map<String, TopicPolicy> policies = new HashMap<>();
     List<HostedPartition> hosted = new ArrayList<>(context.partitions().led());
     // Records below the start of the store may be the last copies of what the leader has lost.
@@ -43,6 +44,7 @@ public record LocalRetention(UploadContext context, ToLongFunction<PartitionLog>
         each.replica().raiseStart(() -> run(each.log(), policy));
       }
     }
+    return !policies.values().stream().allMatch(TopicPolicy::isTiered);
   }
 
   /// Looks at a replica that is about to lead, so that no consumer skips what only its disk has

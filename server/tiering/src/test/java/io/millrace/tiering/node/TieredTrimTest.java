@@ -196,6 +196,28 @@ final class TieredTrimTest {
     }
   }
 
+  @Test
+  void aTrimOfARestoredTopicDoesNotWaitForLocalRetention() {
+    try (StoreCluster site = withInterval("20000")) {
+      site.create(TOPIC, 1, 3, Map.of());
+      site.write(TOPIC, 0, 10);
+      site.awaitBackup();
+      site.replace(3);
+      site.restore(-1);
+      site.await(site.cluster::isWhole);
+      site.write(TOPIC, 10, 20);
+      site.pass(Duration.ofSeconds(15));
+      long last = site.records(TOPIC).getLast().offset();
+      long began = site.simulation.nanos();
+
+      site.run(client -> client.admin().topics().trim(Map.of(new TopicPartition(TOPIC, 0), last)));
+
+      assertThat(Duration.ofNanos(site.simulation.nanos() - began))
+          .isLessThan(Duration.ofSeconds(1));
+      assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(19, 20));
+    }
+  }
+
   /// Fetches the metadata first, so that the next request leaves at once.
   private static void sleepUntilRound(StoreCluster site, Client client, int msBefore)
       throws InterruptedException {

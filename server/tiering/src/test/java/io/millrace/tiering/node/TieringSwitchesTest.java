@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tiering is turned on and off beside trims and faults. An acknowledged trim holds, and no other
 /// record goes while the disks have it.
@@ -61,6 +62,38 @@ final class TieringSwitchesTest {
       site.pass(Duration.ofSeconds(10));
 
       assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(0, 40));
+    }
+  }
+
+  /// @param localBytes with a limit, the leader's disk begins inside an extent
+  @ParameterizedTest
+  @ValueSource(strings = {"-2", "5000"})
+  void aReplicaCopiesAllOfItsLeadersDiskOnceTieringIsOff(String localBytes) {
+    try (StoreCluster site =
+        new StoreCluster(
+            3, "backup.interval.ms", "20000", "remote.log.manager.task.interval.ms", "20000")) {
+      site.create(
+          TOPIC,
+          1,
+          3,
+          Map.of("internal.segment.bytes", "1100", "local.retention.bytes", localBytes));
+      setTiering(site, true);
+      SimulatedCluster.Node leader = site.leader(TOPIC);
+      SimulatedCluster.Node follower = site.cluster.node(leader.id() % 3 + 1);
+      follower.kill();
+      site.write(TOPIC, 0, 2);
+      site.await(() -> site.archive(TOPIC).end() == 2);
+      site.write(TOPIC, 2, 60);
+      site.await(() -> site.archive(TOPIC).end() == 60);
+      site.pass(Duration.ofSeconds(11));
+
+      setTiering(site, false);
+      follower.restart();
+      site.await(site.cluster::isWhole);
+
+      assertThat(site.archive(TOPIC).isTiered()).isTrue();
+      assertThat(site.log(follower, TOPIC).logStartOffset())
+          .isEqualTo(site.log(leader, TOPIC).logStartOffset());
     }
   }
 

@@ -85,7 +85,7 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
       }
       RemoteLog remote = partition.log().remote();
       // When tiering ends, only the starts of the replicas count.
-      if (remote != null && remote.isEnabled() && remote.startOffset() >= offset) {
+      if (remote != null && !remote.isEnding() && remote.startOffset() >= offset) {
         return result(remote.startOffset(), ErrorCode.NONE);
       }
       ErrorCode outcome = partition.awaitDeleted(offset, deadline);
