@@ -618,6 +618,18 @@ final class ExcusesTest {
   }
 
   @Test
+  void whatHadLeftTheDisksBeforeARewindMayBeBackOnThem() {
+    SmallHistory history = newHistory();
+    history.write("d");
+    history.topic.applyTiering(0, true, true, 3);
+    history.topic.partition(0).noteLocalStart(1);
+    history.ledger.release(history.restoreBefore(3, 3));
+    history.topic.applyTiering(0, false, true, 3);
+
+    assertThatThrownBy(history.without(0, 3)::settle).hasMessageContaining(LOST);
+  }
+
+  @Test
   void retentionExcusesNoHole() {
     SmallHistory history = newHistory();
     history.set("retention.ms", "500");

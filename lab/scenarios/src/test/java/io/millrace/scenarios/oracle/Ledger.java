@@ -266,7 +266,8 @@ public final class Ledger {
     applySettings(site);
   }
 
-  /// Notes where a replica begins on its disk, if its node knows tiering to be on.
+  /// Notes where a replica begins on its disk, while it is tiered. Once its node knows that tiering
+  /// ends, only a pass of local retention that had begun may raise that offset.
   public void watch(PartitionLog replica) {
     TopicLedger topic = topics.get(replica.topicId());
     RemoteLog remote = replica.remote();
@@ -274,7 +275,8 @@ public final class Ledger {
       return;
     }
     TieredReplica now = new TieredReplica(remote, replica.logStartOffset());
-    if (!now.equals(tieredReplicas.put(replica, now)) && remote.isEnabled()) {
+    if (!now.equals(tieredReplicas.put(replica, now))
+        && (topic.mayHaveLocalLimit || !remote.isEnding())) {
       topic.partition(replica.partition().partition()).noteLocalStart(now.start);
     }
   }
@@ -341,6 +343,7 @@ public final class Ledger {
 
   void release(Rewind rewind) {
     firstIdAfterRewind = size();
+    tieredReplicas.clear();
     entries.stream()
         .filter(each -> each.dueNanos < rewind.nanos())
         .forEach(Entry::reconsiderReplacement);

@@ -63,6 +63,9 @@ public final class TopicLedger {
   /// The names that transactions have tried to write to. Other topics have no markers.
   private final Set<String> transactedNames;
 
+  /// Whether `local.retention.bytes` may have had a limit since the last audit.
+  boolean mayHaveLocalLimit;
+
   private boolean mayCompact;
   private boolean mayDelete;
   private boolean mayHaveCompacted;
@@ -90,7 +93,7 @@ public final class TopicLedger {
     /// The offsets of the trims that are in progress.
     private final List<Long> openTrims = new ArrayList<>();
 
-    /// The highest start that a replica has had on its disk while tiering was on.
+    /// The highest start that a replica has had on its disk while it was tiered.
     private long leftDisksTo;
 
     /// Where the store ended when tiering was turned off; 0 while it is on.
@@ -115,7 +118,7 @@ public final class TopicLedger {
           new Cut(Excuse.END_OF_TIERING, untieredTo, nanos));
     }
 
-    /// Notes where a replica begins on its disk, while its node knows tiering to be on.
+    /// Notes where a tiered replica begins on its disk.
     void noteLocalStart(long offset) {
       leftDisksTo = Math.max(leftDisksTo, offset);
       updateUntiered();
@@ -131,6 +134,7 @@ public final class TopicLedger {
       trimmedTo = 0;
       untieredTo = 0;
       endingStoreEnd = 0;
+      leftDisksTo = 0;
     }
 
     /// The first offset from `from` on that no record is known to have.
@@ -219,6 +223,7 @@ public final class TopicLedger {
     mayCompact |= policy.contains("compact") && !config.get(TopicKeys.REMOTE_STORAGE_ENABLE);
     mayHavePausedUploads |=
         config.get(TopicKeys.REMOTE_LOG_COPY_DISABLE) || !config.get(TopicKeys.BACKUP_ENABLE);
+    mayHaveLocalLimit |= config.get(TopicKeys.LOCAL_RETENTION_BYTES) >= 0;
     mayHaveCompacted |= policy.contains("compact");
     tombstoneMs = lower(tombstoneMs, config.get(TopicKeys.DELETE_RETENTION_MS));
     mayDelete |= !policy.equals(List.of("compact"));
@@ -246,6 +251,7 @@ public final class TopicLedger {
 
   /// Forgets the settings that are no longer in force. Call [#apply] afterwards.
   void forgetSettings() {
+    mayHaveLocalLimit = false;
     mayCompact = false;
     mayDelete = false;
     tombstoneMs = Long.MAX_VALUE;
