@@ -15,9 +15,9 @@ import io.millrace.listeners.access.Operation;
 import io.millrace.listeners.metrics.MetricSource;
 import io.millrace.listeners.route.Guard;
 import io.millrace.listeners.route.Route;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Partition;
 import io.millrace.metadata.SharedSettings;
-import io.millrace.metadata.archive.Archive;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.replication.Replica;
 import io.millrace.storage.log.PartitionLog;
@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +47,7 @@ import org.slf4j.LoggerFactory;
 final class ArchivePart implements Part, ReplicaHook {
   private static final Logger LOG = LoggerFactory.getLogger(ArchivePart.class);
 
-  /// Between two passes of local retention, however often the catalog changes.
+  /// Between two passes of local retention, however often the metadata change.
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(250);
 
   private final UploadContext context;
@@ -187,14 +188,20 @@ final class ArchivePart implements Part, ReplicaHook {
             .startDedicated("local retention", () -> repeat(this::applyLocalRetention)));
   }
 
-  /// Images share a catalog that has not changed.
-  @SuppressWarnings("ReferenceEquality")
+  /// Runs again early after a change of settings or replicas, and while a trim may wait for one.
+  @SuppressWarnings("ReferenceEquality") // images share the parts that have not changed
   private Deadline applyLocalRetention() throws InterruptedException {
     Clock clock = context.host().clock();
-    Archive before = metadata.committed().archive();
+    ClusterImage before = metadata.committed();
     boolean isAwaited = retention.run();
     Deadline next = clock.deadlineIn(context.settings().interval().dividedBy(2));
-    return isAwaited && metadata.awaitInForce(image -> image.archive() != before, next)
+    Predicate<ClusterImage> isNew =
+        image ->
+            image.offset() > before.offset()
+                && (image.settings() != before.settings()
+                    || image.topics() != before.topics()
+                    || (isAwaited && image.archive() != before.archive()));
+    return metadata.awaitInForce(isNew, next)
         ? clock.deadlineIn(SHORTEST_PAUSE).earlier(next)
         : next;
   }

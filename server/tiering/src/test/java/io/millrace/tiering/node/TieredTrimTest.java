@@ -196,9 +196,10 @@ final class TieredTrimTest {
     }
   }
 
+  /// The client would give up before the next regular pass.
   @Test
   void aTrimOfARestoredTopicDoesNotWaitForLocalRetention() {
-    try (StoreCluster site = withInterval("20000")) {
+    try (StoreCluster site = new StoreCluster(3)) {
       site.create(TOPIC, 1, 3, Map.of());
       site.write(TOPIC, 0, 10);
       site.awaitBackup();
@@ -206,14 +207,14 @@ final class TieredTrimTest {
       site.restore(-1);
       site.await(site.cluster::isWhole);
       site.write(TOPIC, 10, 20);
-      site.pass(Duration.ofSeconds(15));
+      site.editFiles("backup.interval.ms", "600000");
+      site.editFiles("remote.log.manager.task.interval.ms", "600000");
+      site.restart();
+      site.pass(Duration.ofSeconds(5));
       long last = site.records(TOPIC).getLast().offset();
-      long began = site.simulation.nanos();
 
       site.run(client -> client.admin().topics().trim(Map.of(new TopicPartition(TOPIC, 0), last)));
 
-      assertThat(Duration.ofNanos(site.simulation.nanos() - began))
-          .isLessThan(Duration.ofSeconds(1));
       assertThat(site.read(TOPIC)).isEqualTo(StoreCluster.values(19, 20));
     }
   }

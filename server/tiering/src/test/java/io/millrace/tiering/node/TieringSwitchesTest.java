@@ -39,8 +39,14 @@ final class TieringSwitchesTest {
   @MethodSource("seeds")
   void onlyTrimmedRecordsGo(int seed) {
     SplittableRandom random = new SplittableRandom(seed);
+    // By default an empty replica leaves the uploaded records to the store, and so off its disk.
     try (StoreCluster site =
-        new StoreCluster(3, "backup.enable", Boolean.toString(random.nextBoolean()))) {
+        new StoreCluster(
+            3,
+            "backup.enable",
+            Boolean.toString(random.nextBoolean()),
+            "follower.fetch.last.tiered.offset.enable",
+            "false")) {
       new History(site, random).run();
     }
   }
