@@ -12,6 +12,8 @@ import io.millrace.protocol.message.ApiKey;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FollowMetadataRequest;
 import io.millrace.protocol.message.FollowMetadataResponse;
+import io.millrace.security.sasl.LoginException;
+import io.millrace.security.tls.TlsException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -67,33 +69,47 @@ public final class ClusterIdentity {
     QuorumConfig quorum = config.quorum();
     return switch (quorum.membership()) {
       case ALONE -> Optional.empty();
-      case VOTER -> askVoters(host, config, network);
+      case VOTER -> askVoters(host, config, address -> askOne(host, network, address));
       case CANDIDATE, OBSERVER -> Optional.of(ask(host, config, network));
     };
   }
 
+  interface Controllers {
+    FollowMetadataResponse ask(Net.Endpoint address) throws IOException, InterruptedException;
+  }
+
   /// A voter that has lost its directory gets the id too. The quorum then rejects it.
-  private static Optional<String> askVoters(Host host, BrokerConfig config, ConnectionPool network)
+  static Optional<String> askVoters(Host host, BrokerConfig config, Controllers controllers)
       throws InterruptedException {
     List<Quorum.Voter> voters = config.quorum().voters();
     Quorum.Voter first = voters.getFirst();
     Deadline patience = host.clock().deadlineIn(PATIENCE);
     while (true) {
       String problem = "";
+      String refusal = null;
       for (Quorum.Voter voter : voters.reversed()) {
         try {
           if (voter.nodeId() != config.node().id()) {
             Net.Endpoint address = new Net.Endpoint(voter.host(), voter.port());
-            return Optional.of(askOne(host, network, address).clusterId());
+            return Optional.of(controllers.ask(address).clusterId());
           }
         } catch (IOException e) {
           problem = String.valueOf(e.getMessage());
+          if (e instanceof RefusedException) {
+            refusal = problem + ". Check that the controllers have this node's user in super.users";
+          } else if (e instanceof TlsException || e instanceof LoginException) {
+            refusal = problem;
+          }
         }
       }
-      if (first.nodeId() == config.node().id()) {
+      // A voter that responds has a cluster id, so this node must not choose another.
+      if (refusal == null && first.nodeId() == config.node().id()) {
         return Optional.empty();
       }
-      if (host.clock().isPast(patience)) {
+      if (refusal != null && host.clock().isPast(patience)) {
+        LOG.warn("Waiting for a voter that says which cluster this is: {}", refusal);
+        patience = host.clock().deadlineIn(REMINDER);
+      } else if (host.clock().isPast(patience)) {
         LOG.info(
             "The first start of a quorum needs all of its voters. Waiting for node {} at {}:{},"
                 + " which chooses the cluster id: {}",

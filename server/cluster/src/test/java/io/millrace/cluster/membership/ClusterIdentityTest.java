@@ -13,6 +13,11 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.SingleVoter;
 import io.millrace.protocol.message.FollowMetadataResponse;
+import io.millrace.security.tls.TlsException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class ClusterIdentityTest {
@@ -45,13 +50,40 @@ final class ClusterIdentityTest {
     assertThat(answer.batches()).isEmpty();
   }
 
+  @Test
+  void theFirstVoterChoosesAnIdOnlyIfNoOtherResponds() throws Exception {
+    assertThat(idOfFirstVoterAfter(new ConnectException("Connection refused"))).isEmpty();
+    assertThat(idOfFirstVoterAfter(new TlsException("unknown CA"))).contains("the-cluster");
+  }
+
+  /// The other voter fails once, and then says which cluster this is.
+  private static Optional<String> idOfFirstVoterAfter(IOException failure) throws Exception {
+    ServerProperties.Builder builder = ServerProperties.builder();
+    builder.set("controller.quorum.voters=1@b:9093,2@a:9093");
+    builder.set("node.id=1");
+    builder.set("listeners=PLAINTEXT://b:1,CONTROLLER://b:9093");
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    return ClusterIdentity.askVoters(
+        new JdkHost((_, _) -> {}),
+        configOf(builder),
+        _ -> {
+          if (!hasFailed.getAndSet(true)) {
+            throw failure;
+          }
+          return FollowMetadataResponse.builder().clusterId("the-cluster").build();
+        });
+  }
+
+  private static BrokerConfig configOf(ServerProperties.Builder builder) {
+    return BrokerConfig.of(builder.build(), new Machine(() -> "b", _ -> false, 64 << 20));
+  }
+
   private static String missing(String... settings) {
     ServerProperties.Builder builder = ServerProperties.builder();
     builder.set("controller.quorum.bootstrap.servers=a:9093,b:9093");
     for (String setting : settings) {
       builder.set(setting);
     }
-    return ClusterIdentity.whatIsMissing(
-        BrokerConfig.of(builder.build(), new Machine(() -> "b", _ -> false, 64 << 20)));
+    return ClusterIdentity.whatIsMissing(configOf(builder));
   }
 }
