@@ -250,13 +250,21 @@ final class RatisQuorum implements Quorum {
           throw Candidates.stillStarting(voter);
         }
       }
-      List<Voter> reached =
-          links.await(voter, () -> respondingFollowers(voter, admission), deadline);
-      // A node of an earlier version has no metadata yet, and so may refuse brokers that it accepts
-      // later.
-      if (!response.candidate().equals(Candidate.UNKNOWN)) {
-        admission.checkReady(reached, response.incarnation());
+      // A node whose links fail asks again and again, and has to be removable meanwhile.
+      adding.remove(voter);
+      try {
+        List<Voter> reached =
+            links.await(voter, () -> respondingFollowers(voter, admission), deadline);
+        // A node of an earlier version has no metadata yet, and so may refuse brokers that it
+        // accepts
+        // later.
+        if (!response.candidate().equals(Candidate.UNKNOWN)) {
+          admission.checkReady(reached, response.incarnation());
+        }
+      } finally {
+        adding.add(voter);
       }
+      admission.confirm(response.candidate());
       replaceObserver(voter, now -> now.withVoter(voter), deadline);
     } finally {
       adding.remove(voter);

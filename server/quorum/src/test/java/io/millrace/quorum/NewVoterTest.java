@@ -7,8 +7,10 @@ import io.millrace.host.Deadline;
 import io.millrace.metadata.CommandFailedException;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.Quorum.Voter;
+import io.millrace.protocol.message.ErrorCode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,7 @@ final class NewVoterTest {
   @Test
   void aNodeWhoseStartFailsDoesNotCostTheMajority() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.electAfter(Duration.ofSeconds(3));
       Quorum leader = startAlone(quorum);
       TestQuorum.Node second = quorum.start(2, List.of());
       second
@@ -46,6 +49,40 @@ final class NewVoterTest {
       assertThat(leader.describe().voters()).hasSize(1);
       assertThat(leader.describe().observers()).isEmpty();
       quorum.commit("afterwards");
+    }
+  }
+
+  @Test
+  void aNodeMayBeRemovedWhileItsLinksAreTried() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.electAfter(Duration.ofSeconds(3));
+      Quorum leader = startAlone(quorum);
+      quorum.start(2, List.of());
+      List<Boolean> isAdding = new ArrayList<>();
+      Quorum.Admission removal =
+          new Quorum.Admission() {
+            @Override
+            public void check(Quorum.Candidate candidate) {
+              isAdding.add(leader.isAdding(2));
+            }
+
+            @Override
+            public void checkReady(List<Quorum.Voter> addresses, long incarnation) {
+              isAdding.add(leader.isAdding(2));
+            }
+
+            @Override
+            public void confirm(Quorum.Candidate candidate) throws CommandFailedException {
+              isAdding.add(leader.isAdding(2));
+              throw new CommandFailedException(ErrorCode.INVALID_VOTER_KEY, "removed");
+            }
+          };
+
+      assertThatThrownBy(() -> leader.addVoter(SECOND, removal, Deadline.NEVER))
+          .hasMessageContaining("removed");
+
+      assertThat(isAdding).containsExactly(true, false, true);
+      assertThat(leader.describe().voters()).hasSize(1);
     }
   }
 

@@ -355,6 +355,7 @@ class RatisMetadataLogTest {
   @Test
   void votersAreAddedAndRemoved() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
+      quorum.electAfter(Duration.ofSeconds(3));
       TestQuorum.Node first = quorum.start(1, TestQuorum.voters(1));
       for (int i = 0; i < 60; i++) {
         quorum.commit("r" + i);

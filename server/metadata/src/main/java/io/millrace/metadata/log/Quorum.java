@@ -59,9 +59,12 @@ public interface Quorum {
     default boolean isServing(int observerId) {
       return true;
     }
+
+    /// The last check, after the links. The node may have been removed while they were tried.
+    default void confirm(Candidate candidate) throws CommandFailedException, InterruptedException {}
   }
 
-  /// Whether [#addVoter] is running for this node.
+  /// Whether [#addVoter] may change the quorum for this node without asking its [Admission] again.
   default boolean isAdding(int nodeId) {
     return false;
   }

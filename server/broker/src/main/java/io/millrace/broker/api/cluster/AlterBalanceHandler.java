@@ -72,10 +72,14 @@ public final class AlterBalanceHandler implements ApiHandler<AlterBalanceRequest
   /// Looks at the quorum during the decision, so that [VoterAdmission] cannot come in between.
   private Decision<Outcome> setMode(Situation situation, int broker, BrokerMode mode) {
     // A removed node stops for good, and the quorum could then lack the majority to take its vote.
+    // In this order, because an addition ends only after the node has its vote.
+    if (mode == BrokerMode.REMOVED && controller.quorum().isAdding(broker)) {
+      String problem = "node %d is being added as a voter. Try again".formatted(broker);
+      return Decision.unchanged(Outcome.failed(ErrorCode.REQUEST_TIMED_OUT, problem));
+    }
     if (mode == BrokerMode.REMOVED
-        && (controller.quorum().isAdding(broker)
-            || controller.quorum().describe().voters().stream()
-                .anyMatch(each -> each.nodeId() == broker))) {
+        && controller.quorum().describe().voters().stream()
+            .anyMatch(each -> each.nodeId() == broker)) {
       String problem =
           "node %d is a voter: 'millrace cluster remove %d' takes its vote first"
               .formatted(broker, broker);

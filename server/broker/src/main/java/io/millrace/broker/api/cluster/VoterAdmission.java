@@ -49,6 +49,12 @@ record VoterAdmission(LocalController controller) {
           }
 
           @Override
+          public void confirm(Quorum.Candidate candidate)
+              throws CommandFailedException, InterruptedException {
+            refuseRemoved(latestImage(deadline), id, candidate.directoryId());
+          }
+
+          @Override
           public boolean isServing(int observerId) {
             return isRunning(controller.metadata().committed(), observerId);
           }
