@@ -72,7 +72,8 @@ record AlterTrashHandler(ControllerReply replies) implements ApiHandler<AlterTra
                           log.isSealed(),
                           log.leaderEpoch(),
                           log.endOffset(),
-                          log.knownHighWatermark()))
+                          log.knownHighWatermark(),
+                          log.rolledBack() > 0))
               .toList());
     }
     return new UndeleteTopic(request.topicId(), request.returnEpoch(), request.name(), reports);

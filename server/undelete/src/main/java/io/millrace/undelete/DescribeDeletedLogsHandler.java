@@ -19,6 +19,7 @@ import io.millrace.storage.directory.DeletedLogs;
 import io.millrace.storage.directory.LogDirectories;
 import io.millrace.storage.directory.LogDirectory;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,13 @@ record DescribeDeletedLogsHandler(
   private static Optional<DescribeDeletedLogsResponse.DescribedDeletedLog> inspect(
       LogDirectory directory, DeletedLogs.Key key) {
     try {
+      Optional<Path> mark = directory.deletedLogs().rollbackMark(key);
+      mark.ifPresent(
+          file ->
+              LOG.warn(
+                  "{} comes from an older copy of its disk, and may lack records. If the undelete is refused, remove {} to accept that",
+                  file.getParent(),
+                  file));
       return directory
           .deletedLogs()
           .inspect(key)
@@ -105,6 +113,7 @@ record DescribeDeletedLogsHandler(
                       .leaderEpoch(log.leaderEpoch())
                       .endOffset(log.endOffset())
                       .knownHighWatermark(log.highWatermark())
+                      .rolledBack(mark.isPresent() ? 1 : -1)
                       .build());
     } catch (IOException e) {
       LOG.warn(

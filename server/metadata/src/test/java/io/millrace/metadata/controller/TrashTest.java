@@ -83,8 +83,8 @@ final class TrashTest {
   }
 
   /// Undeletes a topic with one partition. Each copy is `broker:end`, with `!` if all is committed,
-  /// `+` for a later epoch and `?` if it is not sealed; a broker without an end has responded, but
-  /// has no copy.
+  /// `+` for a later epoch, `<` if it is rolled back, and `?` if it is not sealed; a broker without
+  /// an end has responded, but has no copy.
   private Outcome undelete(Uuid id, String name, String... copies) {
     SortedMap<Integer, List<Copy>> reports = new TreeMap<>();
     for (String copy : copies) {
@@ -100,7 +100,8 @@ final class TrashTest {
                       !copy.endsWith("?"),
                       copy.contains("+") ? 1 : 0,
                       copy.charAt(2) - '0',
-                      copy.contains("!") ? copy.charAt(2) - '0' : 0)));
+                      copy.contains("!") ? copy.charAt(2) - '0' : 0,
+                      copy.contains("<"))));
     }
     return run(
         new UndeleteTopic(
@@ -158,6 +159,9 @@ final class TrashTest {
     "1:5? 2 3:5!?, NONE, 1",
     "1:5? 2 3:2+?, NONE, 1",
     "1:5? 2 3:9+?, NONE, 1",
+    "1:5< 2:5?, NONE, 2",
+    "1:5!< 2:4?, KAFKA_STORAGE_ERROR, ''",
+    "1:5< 2, KAFKA_STORAGE_ERROR, ''",
     "1:5? 3:5, REPLICA_NOT_AVAILABLE, ''",
     "1 3:5, REPLICA_NOT_AVAILABLE, ''",
     "1 2 3:5, KAFKA_STORAGE_ERROR, ''"

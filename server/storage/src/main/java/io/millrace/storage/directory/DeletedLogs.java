@@ -55,8 +55,6 @@ public final class DeletedLogs {
   /// The sizes of the logs whose files are being removed.
   private final Map<Path, Long> leaving = new ConcurrentSkipListMap<>();
 
-  private volatile boolean hasMarked;
-
   /// Identifies a kept log.
   public record Key(Uuid topicId, int partition) {}
 
@@ -215,37 +213,30 @@ public final class DeletedLogs {
   /// Marks all logs, once, if the directory was rolled back. Unlike a replica, they cannot catch
   /// up. Even one that was closed cleanly may be from an earlier deletion of its topic.
   public void markIfRolledBack() throws IOException {
-    if (awaitsMarks()) {
+    if (rollback.isDueInTrash()) {
       for (Path kept : paths.values()) {
         if (disk.exists(kept)) {
           disk.open(kept.resolve(RollbackMark.FILE), Disk.OpenMode.CREATE_IF_MISSING).close();
           disk.forceDirectory(kept);
         }
       }
-      hasMarked = true;
+      rollback.notePassedOn();
     }
   }
 
-  boolean awaitsMarks() {
-    return rollback.isSet() && !hasMarked;
+  /// The mark of a kept log that comes from an older copy of its disk, and so may lack records.
+  public Optional<Path> rollbackMark(Key key) throws IOException {
+    Path kept = paths.get(key);
+    Path mark = kept == null ? null : kept.resolve(RollbackMark.FILE);
+    return mark != null && (rollback.isDueInTrash() || disk.exists(mark))
+        ? Optional.of(mark)
+        : Optional.empty();
   }
 
-  /// Checks a kept log against its checkpoint. Empty if there is no such log, or if it may lack
-  /// data.
+  /// Checks a kept log against its checkpoint. Empty if there is no such log, or if it lacks data.
   public Optional<Intact> inspect(Key key) throws IOException {
     Path kept = paths.get(key);
-    if (kept == null
-        || awaitsMarks()
-        || !disk.exists(kept)
-        || disk.exists(kept.resolve(LogNames.DAMAGED))) {
-      return Optional.empty();
-    }
-    Path mark = kept.resolve(RollbackMark.FILE);
-    if (disk.exists(mark)) {
-      LOG.warn(
-          "{} comes from an older copy of its disk, and may lack records. To undelete its topic from it anyway, remove {}",
-          kept,
-          mark);
+    if (kept == null || !disk.exists(kept) || disk.exists(kept.resolve(LogNames.DAMAGED))) {
       return Optional.empty();
     }
     LogFiles files = LogFiles.listed(disk, kept);

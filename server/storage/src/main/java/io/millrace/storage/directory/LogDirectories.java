@@ -247,7 +247,7 @@ public final class LogDirectories implements Closeable {
   public void settleRollbacks(BooleanSupplier areHandled) {
     for (LogDirectory directory : online()) {
       if (directory.rollback().hasFile()
-          && !directory.deletedLogs().awaitsMarks()
+          && !directory.rollback().isDueInTrash()
           && areHandled.getAsBoolean()) {
         directory.rollback().deleteFile();
       }

@@ -14,11 +14,15 @@ final class RollbackMark {
   private static final Logger LOG = LoggerFactory.getLogger(RollbackMark.class);
   static final String FILE = "millrace-rolled-back";
 
+  /// Says that the logs of deleted topics have their own marks. Later ones need none.
+  private static final String PASSED_ON = FILE + ".marked";
+
   private final LogHome home;
   private final Disk disk;
   private final Path directory;
   private volatile boolean isSet;
   private volatile boolean hasFile;
+  private volatile boolean isPassedOn;
 
   RollbackMark(LogHome home, Path directory) {
     this.home = home;
@@ -28,6 +32,7 @@ final class RollbackMark {
 
   void load() throws IOException {
     hasFile = disk.exists(directory.resolve(FILE));
+    isPassedOn = disk.exists(directory.resolve(PASSED_ON));
     isSet = hasFile;
   }
 
@@ -40,9 +45,21 @@ final class RollbackMark {
     return hasFile;
   }
 
+  /// Whether the logs of deleted topics have yet to be marked.
+  boolean isDueInTrash() {
+    return isSet && !isPassedOn;
+  }
+
+  void notePassedOn() throws IOException {
+    isPassedOn = true;
+    disk.open(directory.resolve(PASSED_ON), Disk.OpenMode.CREATE_IF_MISSING).close();
+  }
+
   void set() {
+    isPassedOn = false;
     isSet = true;
     try {
+      disk.delete(directory.resolve(PASSED_ON));
       disk.open(directory.resolve(FILE), Disk.OpenMode.CREATE_IF_MISSING).close();
       hasFile = true;
       disk.forceDirectory(directory);
@@ -59,6 +76,7 @@ final class RollbackMark {
       home.checkpoints().write();
       disk.delete(directory.resolve(FILE));
       hasFile = false;
+      disk.delete(directory.resolve(PASSED_ON));
     } catch (DiskFullException e) {
       LOG.debug("No space for a checkpoint of {}", directory, e);
     } catch (IOException e) {
