@@ -56,8 +56,8 @@ public enum Excuse {
   /// A rejected job has no dead letter and was delivered again, because the record of the rejection
   /// is reported as lost.
   LOST_REJECTION,
-  /// A job comes again, because the record of its acceptance is reported as lost, or the copy that
-  /// replaced that record when the state topic was pruned.
+  /// A job comes again, because the record of its acceptance or rejection is reported as lost, or
+  /// the copy that replaced that record when the state topic was pruned.
   LOST_ACCEPTANCE,
   /// The dead letter of a job may have been at an offset that is reported as lost.
   LOST_DEAD_LETTER

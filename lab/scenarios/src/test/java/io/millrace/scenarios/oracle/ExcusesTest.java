@@ -774,7 +774,7 @@ final class ExcusesTest {
     SmallHistory history = newHistory();
     QueueAudit queue = new QueueAudit(history.ledger);
     LongStream.range(0, 3).forEach(each -> queue.onFinishing(history.at(each)));
-    queue.onRewind(history.restoreBefore(2, 2));
+    queue.onRewind(history.restoreBefore(2, 2), true);
 
     assertThat(queue.settleJobs(history.without(), Map.of())).hasSize(3);
   }

@@ -52,6 +52,12 @@ public final class GroupAudit {
   /// Compaction may have removed the commits below this offset of the coordinator's log.
   private long sealedEnd;
 
+  /// What was committed between the last rewind's time and the audit before it.
+  private List<Floor> floorsAtRewind = List.of();
+
+  /// The offset of the last acknowledged commit, or of one that may have overtaken it.
+  private record Floor(Commit last, long offset) {}
+
   public record Position(String group, Uuid topicId, int partition) {}
 
   /// An attempt to commit an offset.
@@ -223,38 +229,54 @@ public final class GroupAudit {
     return false;
   }
 
-  /// The last acknowledged commit counts, or one that may have overtaken it.
   private void checkRecentCommits(Map<Position, Long> offsets) {
+    for (Floor floor : floorsSince(recent.nanos())) {
+      // A commit names its topic, so it may have been for one that was deleted in this period.
+      TopicLedger topic = ledger.topic(floor.last.position.topicId);
+      if (topic.bornNanos < recent.nanos() || hasOneLife(topic)) {
+        checkFloor(floor, offsets);
+      }
+    }
+    floorsAtRewind.stream()
+        .filter(floor -> hasOneLife(ledger.topic(floor.last.position.topicId)))
+        .forEach(floor -> checkFloor(floor, offsets));
+    floorsAtRewind = List.of();
+  }
+
+  private boolean hasOneLife(TopicLedger topic) {
+    return !topic.mayBeUndeleted && namesakes(topic).findAny().isEmpty();
+  }
+
+  private void checkFloor(Floor floor, Map<Position, Long> offsets) {
+    Position position = floor.last.position;
+    checkKept(
+        position,
+        floor.offset,
+        offsets.getOrDefault(position, -1L),
+        each -> each.acknowledgedNanos >= floor.last.span.nanos());
+  }
+
+  private List<Floor> floorsSince(long nanos) {
     List<Commit> sent =
-        commits.stream()
-            .filter(each -> each.span.nanos() >= recent.nanos() && each.offset >= 0)
-            .toList();
+        commits.stream().filter(each -> each.span.nanos() >= nanos && each.offset >= 0).toList();
     Map<Position, Commit> last = new LinkedHashMap<>();
     sent.stream()
         .filter(each -> each.acknowledgedNanos != Entry.NEVER && !each.position.topicId.isZero())
         .forEach(each -> last.put(each.position, each));
-    last.forEach(
-        (position, commit) -> {
-          long floor =
-              sent.stream()
-                  .filter(
-                      each ->
-                          each.position.equals(position)
-                              && each.acknowledgedNanos >= commit.span.nanos())
-                  .mapToLong(each -> each.offset)
-                  .min()
-                  .orElseThrow();
-          // A commit names its topic, so it may have been for one that was deleted in this period.
-          TopicLedger topic = ledger.topic(position.topicId);
-          if (topic.bornNanos < recent.nanos()
-              || (!topic.mayBeUndeleted && namesakes(topic).findAny().isEmpty())) {
-            checkKept(
-                position,
-                floor,
-                offsets.getOrDefault(position, -1L),
-                each -> each.acknowledgedNanos >= commit.span.nanos());
-          }
-        });
+    return last.values().stream()
+        .map(
+            commit ->
+                new Floor(
+                    commit,
+                    sent.stream()
+                        .filter(
+                            each ->
+                                each.position.equals(commit.position)
+                                    && each.acknowledgedNanos >= commit.span.nanos())
+                        .mapToLong(each -> each.offset)
+                        .min()
+                        .orElseThrow()))
+        .toList();
   }
 
   private void checkProcessed(Position position, long offset) {
@@ -369,6 +391,7 @@ public final class GroupAudit {
                 rewoundNanos > settledNanos
                     || (each.acknowledgedNanos == Entry.NEVER && each.span.nanos() >= settledNanos))
         .forEach(each -> lateGroups.add(each.position.group));
+    floorsAtRewind = floorsSince(Math.max(settledNanos, rewoundNanos));
     notes = rewind.notes();
     if (rewind.isRestore()) {
       restores.add(notes);

@@ -40,9 +40,12 @@ public final class QueueAudit {
 
   private final Map<Entry, Rejection> rejections = new LinkedHashMap<>();
 
+  /// The ids of the jobs that a member has tried to reject.
+  private final Set<Integer> rejected = new HashSet<>();
+
   private final Set<Entry> delivered = new LinkedHashSet<>();
 
-  /// Where the state topic has each acknowledged acceptance.
+  /// Where the state topic has each acknowledged acceptance or rejection.
   private final Map<Job, Span> accepted = new HashMap<>();
 
   /// The jobs that were delivered after their acceptance.
@@ -54,12 +57,13 @@ public final class QueueAudit {
   /// The stored start offsets at each audit since the last rewind, by its time.
   private final TreeMap<Long, Starts> audited = new TreeMap<>();
 
-  /// The start offsets that the last restore had to bring back.
-  private Starts restored = Starts.NONE;
+  /// The last start offsets in each topic. An undelete and a rewind have to bring them back.
+  private final Map<Uuid, Starts> floors = new HashMap<>();
 
-  private record Starts(Uuid topicId, Map<Integer, Long> offsets) {
-    static final Starts NONE = new Starts(Uuid.ZERO, Map.of());
-  }
+  /// The last rewind, until the next audit has ended.
+  private Optional<Rewind> lastRewind = Optional.empty();
+
+  private record Starts(Uuid topicId, Map<Integer, Long> offsets, long nanos) {}
 
   /// A producer's retry after a loss is another job.
   private record Job(int id, long offset) {}
@@ -79,6 +83,9 @@ public final class QueueAudit {
     final Span state;
     Span letter;
     boolean isDeliveredAgain;
+
+    /// When an audit first saw its letter.
+    long seenNanos = Entry.NEVER;
 
     Rejection(Span state, Span letter) {
       this.state = state;
@@ -112,11 +119,23 @@ public final class QueueAudit {
   }
 
   /// Checks a job or its dead letter against what was sent.
-  public void checkContent(StoredRecord<String, String> record) {
+  private void checkContent(StoredRecord<String, String> record) {
     Entry job = ledger.entry(Entry.idOf(record));
     Checks.require(
         job.key.equals(record.key()) && Objects.equals(job.value(), record.value()),
         () -> "%s is not what was sent as %s".formatted(record, job));
+  }
+
+  /// Checks a dead letter that has the value of its job.
+  public void checkLetter(StoredRecord<String, String> letter) {
+    checkContent(letter);
+    int id = Entry.idOf(letter);
+    Checks.require(
+        rejected.contains(id), () -> ledger.entry(id) + " has a dead letter, but was not rejected");
+  }
+
+  public void onRejecting(Entry job) {
+    rejected.add(job.id);
   }
 
   public void onDelivered(StoredRecord<String, String> record) {
@@ -128,20 +147,30 @@ public final class QueueAudit {
     // Like a restore, an undelete brings back only the start offsets.
     if (state != null && job.topic != null && job.topic.bornNanos <= state.nanos()) {
       repeated.put(job, state);
-    } else if (job.topic != null
-        && job.topic.id.equals(restored.topicId)
-        && record.offset() < restored.offsets.getOrDefault(record.partition(), 0L)) {
+    } else if (isBelowFloor(job, record)) {
       // The start offset may have been anywhere in the state topic, of either cluster.
       repeated.put(job, Span.open(0, 0));
     }
   }
 
-  /// Notes the start offsets of the group, by partition.
-  public void onStartOffsets(Uuid topicId, Map<Integer, Long> offsets) {
-    audited.put(ledger.nanos(), new Starts(topicId, offsets));
+  private boolean isBelowFloor(Entry job, StoredRecord<String, String> record) {
+    Starts floor = floors.get(Objects.requireNonNull(job.topic).id);
+    // A later job may have got a lost offset.
+    return floor != null
+        && job.sentNanos < floor.nanos
+        && record.offset() < floor.offsets.getOrDefault(record.partition(), 0L);
   }
 
-  /// Notes that the cluster has acknowledged an acceptance, which is stored within `state`.
+  /// Notes the start offsets of the group, by partition.
+  public void onStartOffsets(Uuid topicId, Map<Integer, Long> offsets) {
+    Starts starts = new Starts(topicId, offsets, ledger.nanos());
+    audited.put(ledger.nanos(), starts);
+    floors.put(topicId, starts);
+    lastRewind = Optional.empty();
+  }
+
+  /// Notes that the cluster has acknowledged an acceptance or a rejection, which is stored within
+  /// `state`.
   public void onAccepted(StoredRecord<String, String> record, Span state) {
     accepted.put(new Job(Entry.idOf(record), record.offset()), state);
   }
@@ -193,7 +222,9 @@ public final class QueueAudit {
   }
 
   /// A restore has only the start offsets of a share group, and rejected records come again.
-  public void onRewind(Rewind rewind) {
+  ///
+  /// @param hasLetters whether the cluster has the topic of the dead letters
+  public void onRewind(Rewind rewind, boolean hasLetters) {
     checkDeliveries();
     finished.values().removeIf(nanos -> nanos > rewind.latestNanos());
     Map.Entry<Long, Starts> last = audited.lowerEntry(rewind.nanos());
@@ -201,11 +232,15 @@ public final class QueueAudit {
         rewind.notes().lines().stream().anyMatch(line -> line.contains(STATE))
             || (last != null
                 && rewind.notes().isReset(GROUP, ledger.topic(last.getValue().topicId)));
-    restored = last == null || isNamed || !rewind.isRestore() ? Starts.NONE : last.getValue();
+    floors.clear();
+    if (last != null && !isNamed) {
+      floors.put(last.getValue().topicId, last.getValue());
+    }
+    lastRewind = Optional.of(rewind);
     audited.clear();
     accepted.clear();
     copies.clear();
-    rejections.clear();
+    rejections.values().removeIf(each -> !hasLetters || each.seenNanos >= rewind.nanos());
     skipped.clear();
     startedIn = Uuid.ZERO;
   }
@@ -228,7 +263,8 @@ public final class QueueAudit {
       if (loss.isPresent()) {
         excuse(job, loss.get());
       } else if (jobs.removal(job).isPresent()) {
-        if (!hasStartedIn(jobs.topic.id) || job.sentNanos < startedNanos) {
+        if ((!hasStartedIn(jobs.topic.id) || job.sentNanos < startedNanos)
+            && !isOwedAfterRewind(jobs, job)) {
           excuse(job, Excuse.BEFORE_QUEUE_START);
         } else if (isNamed(jobs.topic, job)) {
           skipped.add(job);
@@ -243,6 +279,19 @@ public final class QueueAudit {
       }
     }
     return waiting.stream().filter(each -> !finished.containsKey(each)).toList();
+  }
+
+  /// Whether a group that had begun before a rewind has to account for a job. A restore does not
+  /// bring back the count of the jobs that were gone by then.
+  private boolean isOwedAfterRewind(TopicAudit jobs, Entry job) {
+    Starts floor = floors.get(jobs.topic.id);
+    if (lastRewind.isEmpty() || floor == null || !floor.offsets.containsKey(job.partition)) {
+      return false;
+    }
+    Rewind rewind = lastRewind.get();
+    return job.sentNanos >= floor.nanos
+        && job.offset >= rewind.notes().restored().of(jobs.topic.id, job.partition).from()
+        && !(rewind.isRestore() && jobs.mayLeaveHole(job) && !jobs.present.contains(job));
   }
 
   /// A count that is too high would excuse any job that is gone.
@@ -298,15 +347,16 @@ public final class QueueAudit {
     Comparator<Rejection> order =
         Comparator.<Rejection>comparingLong(each -> each.letter.to())
             .thenComparingLong(each -> -each.letter.from());
-    for (var rejected :
+    for (var next :
         rejections.entrySet().stream().sorted(Map.Entry.comparingByValue(order)).toList()) {
-      Entry job = rejected.getKey();
-      Rejection rejection = rejected.getValue();
+      Entry job = next.getKey();
+      Rejection rejection = next.getValue();
       Optional<Letter> letter =
           letters.stream()
               .filter(each -> each.jobPartition == job.partition && each.jobOffset == job.offset)
               .max(Comparator.comparing(Letter::isCopy));
       if (letter.isPresent() && letter.get().isCopy) {
+        rejection.seenNanos = Math.min(rejection.seenNanos, ledger.nanos());
         rejection.letter =
             new Span(rejection.letter.nanos(), letter.get().offset, letter.get().offset + 1);
       } else if (jobs.excuse(job).isPresent() && isNamed(jobs.topic, job)) {

@@ -11,8 +11,10 @@ import io.millrace.protocol.message.RestoreClusterResponse;
 import io.millrace.scenarios.oracle.Checks;
 import io.millrace.scenarios.oracle.Entry;
 import io.millrace.scenarios.oracle.Loss;
+import io.millrace.scenarios.oracle.QueueAudit;
 import io.millrace.scenarios.oracle.RestoreNotes;
 import io.millrace.scenarios.oracle.Rewind;
+import io.millrace.scenarios.oracle.SchemaAudit;
 import io.millrace.scenarios.oracle.TopicAudit;
 import io.millrace.scenarios.oracle.TopicLedger;
 import io.millrace.storage.file.OffsetRange;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /// Restores: after the loss of the cluster, which then goes on with the result, and of one topic
 /// into a second cluster.
@@ -29,11 +32,17 @@ final class BackupFeature implements Feature {
   /// Times are in whole milliseconds, and a decision may be stamped with the next one.
   private static final long ROUNDING_MS = 2;
 
+  /// The topics whose records are not in the ledger. Nobody deletes them.
+  private static final List<String> OTHER_TOPICS = List.of(SchemaAudit.TOPIC, QueueAudit.LETTERS);
+
   private final World world;
   private final Dice dice;
 
   /// The time of the nodes at which the present history began.
   private long beganMs;
+
+  /// Since when the present history has had each of [#OTHER_TOPICS].
+  private final Map<String, Long> otherTopics = new TreeMap<>();
 
   /// Follows the advice of a second cluster, while there is one.
   private Runnable attendance = () -> {};
@@ -55,7 +64,17 @@ final class BackupFeature implements Feature {
   }
 
   @Override
+  public void watch() {
+    for (String name : OTHER_TOPICS) {
+      if (!otherTopics.containsKey(name) && world.image().topic(name).isPresent()) {
+        otherTopics.put(name, world.nanos());
+      }
+    }
+  }
+
+  @Override
   public void onRewind(Rewind rewind) {
+    otherTopics.clear();
     beganMs = world.wallMs() + world.site().aheadMs();
   }
 
@@ -186,6 +205,11 @@ final class BackupFeature implements Feature {
 
   /// A topic that was deleted later comes back only with a time, and not after a purge.
   private void requireTopics(Site fresh, long horizonNanos, long untilNanos, RestoreNotes notes) {
+    otherTopics.forEach(
+        (name, sinceNanos) ->
+            Checks.require(
+                sinceNanos >= horizonNanos || fresh.image().topic(name).isPresent(),
+                () -> "topic " + name + " is not restored"));
     for (TopicLedger topic : liveAt(horizonNanos)) {
       boolean isDue =
           !topic.mayBeDeleted

@@ -163,7 +163,7 @@ final class QueuesFeature implements Feature {
     SessionlessQueue queue = new SessionlessQueue(Machinery.of(client), GROUP);
     Map<SessionlessQueue.Lock, AcknowledgeType> outcomes = new LinkedHashMap<>();
     Map<SessionlessQueue.Lock, Entry> rejections = new LinkedHashMap<>();
-    Map<SessionlessQueue.Lock, StoredRecord<String, String>> accepted = new LinkedHashMap<>();
+    Map<SessionlessQueue.Lock, StoredRecord<String, String>> finished = new LinkedHashMap<>();
     for (SessionlessQueue.Received each :
         queue.receive(TOPIC, mayFail ? 10 : 500, Duration.ofMillis(200))) {
       Entry entry = world.ledger().entry(Entry.idOf(each.record()));
@@ -176,19 +176,19 @@ final class QueuesFeature implements Feature {
       outcomes.put(each.lock(), type);
       if (type != AcknowledgeType.RELEASE) {
         audit.onFinishing(entry);
+        finished.put(each.lock(), record);
       }
       if (type == AcknowledgeType.REJECT) {
+        audit.onRejecting(entry);
         rejections.put(each.lock(), entry);
-      } else if (type == AcknowledgeType.ACCEPT) {
-        accepted.put(each.lock(), record);
       }
     }
     Span next = world.site().nextOffsets(QueueAudit.STATE);
     Span letter = world.site().nextOffsets(LETTERS);
     Set<SessionlessQueue.Lock> refused = queue.acknowledge(outcomes).keySet();
     Span state = next.until(world.site().logEnd(QueueAudit.STATE));
-    accepted.keySet().removeAll(refused);
-    accepted.values().forEach(job -> audit.onAccepted(job, state));
+    finished.keySet().removeAll(refused);
+    finished.values().forEach(job -> audit.onAccepted(job, state));
     rejections.keySet().removeAll(refused);
     rejections.values().forEach(job -> audit.onRejected(job, state, letter));
   }
@@ -345,7 +345,7 @@ final class QueuesFeature implements Feature {
 
   private QueueAudit.Letter letterOf(StoredRecord<String, String> record) {
     if (record.value() != null) {
-      audit.checkContent(record);
+      audit.checkLetter(record);
     }
     return new QueueAudit.Letter(
         record.offset(),
@@ -357,7 +357,7 @@ final class QueuesFeature implements Feature {
   @Override
   public void onRewind(Rewind rewind) {
     stateStart = 0;
-    audit.onRewind(rewind);
+    audit.onRewind(rewind, world.image().topic(LETTERS).isPresent());
   }
 
   /// Lets a member hold a record. Its next delivery has to have the same number.

@@ -8,6 +8,7 @@ import io.millrace.protocol.message.DescribeTablesResponse.DescribedTable;
 import io.millrace.scenarios.oracle.Checks;
 import io.millrace.scenarios.oracle.Rewind;
 import io.millrace.scenarios.oracle.TableAudit;
+import io.millrace.scenarios.oracle.TableHistory;
 import io.millrace.scenarios.oracle.TopicAudit;
 import io.millrace.scenarios.tables.Libraries;
 import io.millrace.scenarios.tables.StoredTable;
@@ -29,12 +30,15 @@ final class TablesFeature implements Feature {
 
   private final Map<Uuid, TableAudit> audits = new TreeMap<>();
 
+  private final TableHistory history;
+
   /// The notes of the run up to its last rewind.
   private List<String> beforeRewind = List.of();
 
   TablesFeature(World world, Dice dice) {
     this.world = world;
     this.dice = dice;
+    this.history = new TableHistory(world.ledger());
   }
 
   @Override
@@ -67,6 +71,7 @@ final class TablesFeature implements Feature {
 
   private void drop(Client client, DescribedTable table) {
     world.note("drop table " + table.name() + " " + table.topicId());
+    history.onDrop(table.topicId());
     var _ =
         World.call(
             client,
@@ -79,6 +84,7 @@ final class TablesFeature implements Feature {
   @Override
   public void audit() {
     List<DescribedTable> tables = awaitCaughtUp();
+    Map<Uuid, List<TableAudit.Row>> rows = new TreeMap<>();
     for (DescribedTable described : tables) {
       TopicAudit contents =
           described.state().equals("detached")
@@ -96,7 +102,9 @@ final class TablesFeature implements Feature {
         TableAudit audit =
             audits.computeIfAbsent(
                 table.id(), _ -> new TableAudit(world.ledger(), table.topicId()));
-        audit.checkRows(stored.rows().stream().map(TablesFeature::rowOf).toList());
+        List<TableAudit.Row> own = stored.rows().stream().map(TablesFeature::rowOf).toList();
+        audit.checkRows(own);
+        rows.put(table.topicId(), own);
         Checks.require(
             table.rows() == stored.rows().size(),
             () ->
@@ -110,6 +118,7 @@ final class TablesFeature implements Feature {
         world.count("table audit");
       }
     }
+    history.check(rows);
   }
 
   private List<DescribedTable> awaitCaughtUp() {
@@ -153,6 +162,7 @@ final class TablesFeature implements Feature {
   @Override
   public void onRewind(Rewind rewind) {
     beforeRewind = List.copyOf(world.diary());
+    history.onRewind(rewind);
   }
 
   private boolean mayHaveLostFiles(DescribedTable table) {

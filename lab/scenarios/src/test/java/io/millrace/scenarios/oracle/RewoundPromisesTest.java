@@ -1,0 +1,103 @@
+package io.millrace.scenarios.oracle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.scenarios.oracle.GroupAudit.Position;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What groups, queues and tables had before the time of a rewind has to be there after it.
+@ParameterizedClass(name = "restore {0}")
+@ValueSource(booleans = {false, true})
+final class RewoundPromisesTest {
+  @Parameter boolean isRestore;
+
+  private final SmallHistory history = new SmallHistory();
+
+  @BeforeEach
+  void write() {
+    history.pass(1_000);
+    history.write("a", "b", "c", "d");
+  }
+
+  private Rewind rewindToNow() {
+    history.pass(1_000);
+    long nanos = history.ledger.nanos();
+    history.pass(1_000);
+    return new Rewind(nanos, nanos, isRestore, RestoreNotes.NONE);
+  }
+
+  private Span next() {
+    return Span.open(history.ledger.nanos(), 0);
+  }
+
+  @Test
+  void aCommitThatNoAuditHasSeen() {
+    Position position = new Position("g", history.topic.id, 0);
+    GroupAudit groups = new GroupAudit(history.ledger);
+    history.topic.entries.forEach(each -> groups.onProcessed("g", each.id));
+    groups.onAcknowledged(groups.onCommit(position, 4, next()), 1);
+    groups.onRewind(rewindToNow());
+
+    assertThatThrownBy(() -> groups.check(Map.of(), next()))
+        .hasMessageContaining("has gone back from offset 4");
+  }
+
+  private QueueAudit acceptAll() {
+    QueueAudit queue = new QueueAudit(history.ledger);
+    queue.onStarted(history.topic.id);
+    history.topic.entries.forEach(queue::onFinishing);
+    queue.onStartOffsets(history.topic.id, Map.of(0, 4L));
+    return queue;
+  }
+
+  @Test
+  void theStartOffsetOfAQueue() {
+    QueueAudit queue = acceptAll();
+    queue.onRewind(rewindToNow(), true);
+    history.recordsWithout().forEach(queue::onDelivered);
+
+    assertThatThrownBy(queue::checkDeliveries).hasMessageContaining("was delivered again");
+  }
+
+  @Test
+  void theDutyOfAQueueToNameWhatItSkips() {
+    QueueAudit queue = acceptAll();
+    history.write("e");
+    queue.onRewind(rewindToNow(), true);
+    history.topic.partition(0).trimmedTo = 5;
+
+    assertThat(queue.settleJobs(history.without(0, 1, 2, 3, 4), Map.of()))
+        .containsExactly(history.at(4));
+  }
+
+  @Test
+  void aDeadLetter() {
+    QueueAudit queue = new QueueAudit(history.ledger);
+    queue.onRejected(history.at(0), next(), next());
+    List<QueueAudit.Letter> letters = List.of(new QueueAudit.Letter(0, 0, 0, true));
+    assertThat(queue.settleLetters(history.without(), letters, Map.of())).isEmpty();
+    queue.onRewind(rewindToNow(), true);
+
+    assertThat(queue.settleLetters(history.without(), List.of(), Map.of()))
+        .containsExactly(history.at(0));
+  }
+
+  @Test
+  void aTableUntilItIsDropped() {
+    TableHistory tables = new TableHistory(history.ledger);
+    tables.check(Map.of(history.topic.id, List.of(history.row(0, 0))));
+    tables.onRewind(rewindToNow());
+    assertThatThrownBy(() -> tables.check(Map.of())).hasMessageContaining("has lost the row");
+
+    tables.onDrop(history.topic.id);
+    assertThatCode(() -> tables.check(Map.of())).doesNotThrowAnyException();
+  }
+}
