@@ -72,8 +72,7 @@ record AlterTrashHandler(ControllerReply replies) implements ApiHandler<AlterTra
                           log.isSealed(),
                           log.leaderEpoch(),
                           log.endOffset(),
-                          log.knownHighWatermark(),
-                          log.rolledBack() > 0))
+                          log.knownHighWatermark()))
               .toList());
     }
     return new UndeleteTopic(request.topicId(), request.returnEpoch(), request.name(), reports);

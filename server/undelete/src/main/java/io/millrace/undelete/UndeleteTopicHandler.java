@@ -213,7 +213,6 @@ record UndeleteTopicHandler(ControllerLink link, LatestMetadata latest, PeerConn
         .leaderEpoch(log.leaderEpoch())
         .endOffset(log.endOffset())
         .knownHighWatermark(log.knownHighWatermark())
-        .rolledBack(log.rolledBack())
         .build();
   }
 

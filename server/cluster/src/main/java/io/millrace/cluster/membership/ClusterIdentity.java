@@ -13,11 +13,13 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FollowMetadataRequest;
 import io.millrace.protocol.message.FollowMetadataResponse;
 import io.millrace.security.sasl.LoginException;
-import io.millrace.security.tls.TlsException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +46,9 @@ public final class ClusterIdentity {
   /// may take longer than [#ATTEMPT].
   static final FollowMetadataRequest QUESTION =
       FollowMetadataRequest.builder().clusterId(null).offset(Long.MAX_VALUE).build();
+
+  private static final Pattern CERTIFICATE_ALERT =
+      Pattern.compile("Received fatal alert: (\\w*certificate|unknown_ca)");
 
   /// A controller runs, and has responded with an error.
   private static final class RefusedException extends IOException {
@@ -84,9 +89,10 @@ public final class ClusterIdentity {
     List<Quorum.Voter> voters = config.quorum().voters();
     Quorum.Voter first = voters.getFirst();
     Deadline patience = host.clock().deadlineIn(PATIENCE);
+    // It is kept, because the operator may restart the others to correct their settings.
+    String refusal = null;
     while (true) {
       String problem = "";
-      String refusal = null;
       for (Quorum.Voter voter : voters.reversed()) {
         try {
           if (voter.nodeId() != config.node().id()) {
@@ -97,7 +103,7 @@ public final class ClusterIdentity {
           problem = String.valueOf(e.getMessage());
           if (e instanceof RefusedException) {
             refusal = problem + ". Check that the controllers have this node's user in super.users";
-          } else if (e instanceof TlsException || e instanceof LoginException) {
+          } else if (e instanceof LoginException || rejectsCertificate(e)) {
             refusal = problem;
           }
         }
@@ -107,7 +113,9 @@ public final class ClusterIdentity {
         return Optional.empty();
       }
       if (refusal != null && host.clock().isPast(patience)) {
-        LOG.warn("Waiting for a voter that says which cluster this is: {}", refusal);
+        LOG.warn(
+            "Waiting for a voter that says which cluster this is: {}. To start a new cluster, set cluster.id",
+            refusal);
         patience = host.clock().deadlineIn(REMINDER);
       } else if (host.clock().isPast(patience)) {
         LOG.info(
@@ -121,6 +129,12 @@ public final class ClusterIdentity {
       }
       host.clock().sleep(QUICK_PAUSE);
     }
+  }
+
+  /// Other TLS failures prove no voter: a router may send an alert while its backend is down.
+  private static boolean rejectsCertificate(IOException failure) {
+    return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(each -> CERTIFICATE_ALERT.matcher(String.valueOf(each.getMessage())).find());
   }
 
   private static FollowMetadataResponse askOne(

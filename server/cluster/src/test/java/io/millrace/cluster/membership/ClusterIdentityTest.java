@@ -13,11 +13,12 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.SingleVoter;
 import io.millrace.protocol.message.FollowMetadataResponse;
-import io.millrace.security.tls.TlsException;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
 final class ClusterIdentityTest {
@@ -52,23 +53,31 @@ final class ClusterIdentityTest {
 
   @Test
   void theFirstVoterChoosesAnIdOnlyIfNoOtherResponds() throws Exception {
-    assertThat(idOfFirstVoterAfter(new ConnectException("Connection refused"))).isEmpty();
-    assertThat(idOfFirstVoterAfter(new TlsException("unknown CA"))).contains("the-cluster");
+    IOException down = new ConnectException("Connection refused");
+    assertThat(idOfFirstVoterAfter(down)).isEmpty();
+    assertThat(idOfFirstVoterAfter(alert("unrecognized_name"))).isEmpty();
+    assertThat(idOfFirstVoterAfter(alert("certificate_unknown"), down)).contains("the-cluster");
+    assertThat(idOfFirstVoterAfter(new IOException(alert("bad_certificate"))))
+        .contains("the-cluster");
   }
 
-  /// The other voter fails once, and then says which cluster this is.
-  private static Optional<String> idOfFirstVoterAfter(IOException failure) throws Exception {
+  private static IOException alert(String name) {
+    return new SSLHandshakeException("(%s) Received fatal alert: %s".formatted(name, name));
+  }
+
+  /// The other voter fails in these ways, and then says which cluster this is.
+  private static Optional<String> idOfFirstVoterAfter(IOException... failures) throws Exception {
     ServerProperties.Builder builder = ServerProperties.builder();
     builder.set("controller.quorum.voters=1@b:9093,2@a:9093");
     builder.set("node.id=1");
     builder.set("listeners=PLAINTEXT://b:1,CONTROLLER://b:9093");
-    AtomicBoolean hasFailed = new AtomicBoolean();
+    Iterator<IOException> next = List.of(failures).iterator();
     return ClusterIdentity.askVoters(
         new JdkHost((_, _) -> {}),
         configOf(builder),
         _ -> {
-          if (!hasFailed.getAndSet(true)) {
-            throw failure;
+          if (next.hasNext()) {
+            throw next.next();
           }
           return FollowMetadataResponse.builder().clusterId("the-cluster").build();
         });

@@ -48,26 +48,13 @@ public record UndeleteTopic(
   /// @param isSealed whether the broker had the log open at the deletion, and closed it cleanly.
   ///   Otherwise a crash or a restored disk may have shortened it unnoticed
   /// @param highWatermark -1 if it is unknown
-  /// @param isRolledBack whether its disk was put back. It then only shows whether other copies
-  ///   lack records
   public record Copy(
       int partition,
       Uuid directory,
       boolean isSealed,
       int leaderEpoch,
       long endOffset,
-      long highWatermark,
-      boolean isRolledBack) {
-    public Copy(
-        int partition,
-        Uuid directory,
-        boolean isSealed,
-        int leaderEpoch,
-        long endOffset,
-        long highWatermark) {
-      this(partition, directory, isSealed, leaderEpoch, endOffset, highWatermark, false);
-    }
-
+      long highWatermark) {
     public Copy(int partition, Uuid directory, boolean isSealed, int leaderEpoch, long endOffset) {
       this(partition, directory, isSealed, leaderEpoch, endOffset, -1);
     }
@@ -175,9 +162,7 @@ public record UndeleteTopic(
 
   private List<Integer> inSync(ClusterImage image, Partition before, Map<Integer, Copy> copies) {
     Map<Integer, Copy> complete = new TreeMap<>(copies);
-    complete
-        .entrySet()
-        .removeIf(each -> !before.isComplete(each.getKey()) || each.getValue().isRolledBack());
+    complete.keySet().removeIf(broker -> !before.isComplete(broker));
     if (complete.values().stream().anyMatch(Copy::isSealed)) {
       complete.values().removeIf(copy -> !copy.isSealed());
     } else if (!complete.isEmpty() && absent(image, before).isEmpty()) {
@@ -192,10 +177,7 @@ public record UndeleteTopic(
       Copy longest = Collections.max(complete.values(), BY_LENGTH);
       Optional<Integer> better = committedBeyond(longest, before, copies);
       if (better.isPresent() && !image.mirrors().isMirrored(id)) {
-        // A copy that was rolled back proves that the others are short, but not that it is whole.
-        return Objects.requireNonNull(copies.get(better.get())).isRolledBack()
-            ? List.of()
-            : List.of(better.get());
+        return List.of(better.get());
       }
       complete.values().removeIf(copy -> BY_LENGTH.compare(copy, longest) < 0);
     } else {
