@@ -94,6 +94,8 @@ record DescribeDeletedLogsHandler(
   private static Optional<DescribeDeletedLogsResponse.DescribedDeletedLog> inspect(
       LogDirectory directory, DeletedLogs.Key key) {
     try {
+      Uuid id = directory.directoryId();
+      // No version of the controller takes a copy from a directory that is not online.
       Optional<Path> mark = directory.deletedLogs().rollbackMark(key);
       mark.ifPresent(
           file ->
@@ -108,12 +110,11 @@ record DescribeDeletedLogsHandler(
               log ->
                   DescribeDeletedLogsResponse.DescribedDeletedLog.builder()
                       .partition(key.partition())
-                      .directory(directory.directoryId())
+                      .directory(mark.isPresent() ? id.asUnusable() : id)
                       .isSealed(log.isSealed())
                       .leaderEpoch(log.leaderEpoch())
                       .endOffset(log.endOffset())
                       .knownHighWatermark(log.highWatermark())
-                      .rolledBack(mark.isPresent() ? 1 : -1)
                       .build());
     } catch (IOException e) {
       LOG.warn(

@@ -96,12 +96,11 @@ final class TrashTest {
               : List.of(
                   new Copy(
                       0,
-                      new Uuid(9, broker),
+                      copy.contains("<") ? new Uuid(9, broker).asUnusable() : new Uuid(9, broker),
                       !copy.endsWith("?"),
                       copy.contains("+") ? 1 : 0,
                       copy.charAt(2) - '0',
-                      copy.contains("!") ? copy.charAt(2) - '0' : 0,
-                      copy.contains("<"))));
+                      copy.contains("!") ? copy.charAt(2) - '0' : 0)));
     }
     return run(
         new UndeleteTopic(

@@ -90,12 +90,16 @@ public record UndeleteTopic(
     if (!outcome.isDone()) {
       return Decision.unchanged(outcome);
     }
-    Map<Integer, SortedMap<Integer, Copy>> copies = copiesByPartition(image);
+    Map<Integer, SortedMap<Integer, Copy>> copies = copiesByPartition();
     Map<Integer, Partition> partitions = new TreeMap<>();
     for (var each : deleted.topic().partitions().entrySet()) {
       Partition before = each.getValue();
-      SortedMap<Integer, Copy> found = copies.getOrDefault(each.getKey(), new TreeMap<>());
-      List<Integer> isr = inSync(image, before, found);
+      SortedMap<Integer, Copy> all = copies.getOrDefault(each.getKey(), new TreeMap<>());
+      SortedMap<Integer, Copy> found = new TreeMap<>(all);
+      found
+          .entrySet()
+          .removeIf(copy -> !image.isActive(copy.getKey(), copy.getValue().directory()));
+      List<Integer> isr = inSync(image, before, found, all);
       if (isr.isEmpty()) {
         return Decision.unchanged(incomplete(image, deleted, each.getKey(), before));
       }
@@ -145,22 +149,24 @@ public record UndeleteTopic(
         .orElse(Outcome.DONE);
   }
 
-  /// The copies that can be used now, by partition and broker.
-  private Map<Integer, SortedMap<Integer, Copy>> copiesByPartition(ClusterImage image) {
+  /// The reported copies, by partition and broker.
+  private Map<Integer, SortedMap<Integer, Copy>> copiesByPartition() {
     Map<Integer, SortedMap<Integer, Copy>> copies = new TreeMap<>();
     reports.forEach(
         (broker, own) ->
-            own.stream()
-                .filter(copy -> image.isActive(broker, copy.directory()))
-                .forEach(
-                    copy ->
-                        copies
-                            .computeIfAbsent(copy.partition(), _ -> new TreeMap<>())
-                            .put(broker, copy)));
+            own.forEach(
+                copy ->
+                    copies
+                        .computeIfAbsent(copy.partition(), _ -> new TreeMap<>())
+                        .put(broker, copy)));
     return copies;
   }
 
-  private List<Integer> inSync(ClusterImage image, Partition before, Map<Integer, Copy> copies) {
+  /// @param copies those that can be used now
+  /// @param all also those that cannot, such as a copy on a disk that was put back. They may show
+  ///   that the others are short
+  private List<Integer> inSync(
+      ClusterImage image, Partition before, Map<Integer, Copy> copies, Map<Integer, Copy> all) {
     Map<Integer, Copy> complete = new TreeMap<>(copies);
     complete.keySet().removeIf(broker -> !before.isComplete(broker));
     if (complete.values().stream().anyMatch(Copy::isSealed)) {
@@ -175,9 +181,9 @@ public record UndeleteTopic(
               .orElse(-1);
       complete.values().removeIf(copy -> copy.endOffset() < committed);
       Copy longest = Collections.max(complete.values(), BY_LENGTH);
-      Optional<Integer> better = committedBeyond(longest, before, copies);
+      Optional<Integer> better = committedBeyond(longest, before, all);
       if (better.isPresent() && !image.mirrors().isMirrored(id)) {
-        return List.of(better.get());
+        return better.filter(copies::containsKey).stream().toList();
       }
       complete.values().removeIf(copy -> BY_LENGTH.compare(copy, longest) < 0);
     } else {
