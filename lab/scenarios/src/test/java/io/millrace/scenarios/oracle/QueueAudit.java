@@ -73,6 +73,9 @@ public final class QueueAudit {
 
   private long startedNanos;
 
+  /// The same topic at the time of the last rewind.
+  private Uuid startedBeforeRewind = Uuid.ZERO;
+
   /// A dead letter at `offset`.
   ///
   /// @param isCopy whether it has the job's value
@@ -229,7 +232,7 @@ public final class QueueAudit {
     finished.values().removeIf(nanos -> nanos > rewind.latestNanos());
     Map.Entry<Long, Starts> last = audited.lowerEntry(rewind.nanos());
     boolean isNamed =
-        rewind.notes().lines().stream().anyMatch(line -> line.contains(STATE))
+        rewind.notes().lines().stream().anyMatch(this::givesUpStartOffsets)
             || (last != null
                 && rewind.notes().isReset(GROUP, ledger.topic(last.getValue().topicId)));
     floors.clear();
@@ -242,7 +245,15 @@ public final class QueueAudit {
     copies.clear();
     rejections.values().removeIf(each -> !hasLetters || each.seenNanos >= rewind.nanos());
     skipped.clear();
+    startedBeforeRewind = startedNanos < rewind.nanos() && rewind.isWhole() ? startedIn : Uuid.ZERO;
     startedIn = Uuid.ZERO;
+  }
+
+  /// A note counts only if the history has a cause for it.
+  private boolean givesUpStartOffsets(String note) {
+    return note.contains(STATE)
+        && (note.contains("may have earlier offsets")
+            || (note.contains("was pruned after") && !copies.isEmpty()));
   }
 
   /// Excuses the jobs that can be excused, and returns those that the group still has to deliver.
@@ -284,6 +295,12 @@ public final class QueueAudit {
   /// Whether a group that had begun before a rewind has to account for a job. A restore does not
   /// bring back the count of the jobs that were gone by then.
   private boolean isOwedAfterRewind(TopicAudit jobs, Entry job) {
+    if (lastRewind.isPresent()
+        && jobs.topic.id.equals(startedBeforeRewind)
+        && job.sentNanos >= startedNanos
+        && jobs.present.contains(job)) {
+      return true;
+    }
     Starts floor = floors.get(jobs.topic.id);
     if (lastRewind.isEmpty() || floor == null || !floor.offsets.containsKey(job.partition)) {
       return false;

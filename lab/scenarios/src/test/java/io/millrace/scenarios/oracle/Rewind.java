@@ -6,4 +6,10 @@ package io.millrace.scenarios.oracle;
 /// @param latestNanos nothing from after this time is there, except records
 /// @param isRestore whether it is a restore, which must not assign an offset or id again
 /// @param notes what a restore has told the operator
-public record Rewind(long nanos, long latestNanos, boolean isRestore, RestoreNotes notes) {}
+/// @param isWhole false for the restore of one topic
+public record Rewind(
+    long nanos, long latestNanos, boolean isRestore, RestoreNotes notes, boolean isWhole) {
+  public Rewind(long nanos, long latestNanos, boolean isRestore, RestoreNotes notes) {
+    this(nanos, latestNanos, isRestore, notes, true);
+  }
+}

@@ -79,6 +79,18 @@ final class RewoundPromisesTest {
   }
 
   @Test
+  void aJobThatIsStillThereAlthoughNoAuditHasSeenTheQueue() {
+    QueueAudit queue = new QueueAudit(history.ledger);
+    history.topic.entries.forEach(queue::onFinishing);
+    queue.onStarted(history.topic.id);
+    history.write("e");
+    queue.onRewind(rewindToNow(), true);
+    history.topic.partition(0).trimmedTo = 5;
+
+    assertThat(queue.settleJobs(history.without(), Map.of())).containsExactly(history.at(4));
+  }
+
+  @Test
   void aDeadLetter() {
     QueueAudit queue = new QueueAudit(history.ledger);
     queue.onRejected(history.at(0), next(), next());
@@ -91,9 +103,11 @@ final class RewoundPromisesTest {
   }
 
   @Test
-  void aTableUntilItIsDropped() {
+  void theTableOfATopicThatHasLeftTheTrashUntilItIsDropped() {
     TableHistory tables = new TableHistory(history.ledger);
     tables.check(Map.of(history.topic.id, List.of(history.row(0, 0))));
+    history.topic.deletedNanos = history.ledger.nanos();
+    history.topic.mayBePurged = true;
     tables.onRewind(rewindToNow());
     assertThatThrownBy(() -> tables.check(Map.of())).hasMessageContaining("has lost the row");
 

@@ -58,16 +58,17 @@ public final class TableHistory {
 
   /// A restored table has no rows beyond what the backup has of its topic.
   private boolean mayBeGone(TopicLedger topic, Entry entry) {
-    return topic.mayBePurged
+    return topic.wasAskedToPurge
         || drops.getOrDefault(topic.id, -1L) >= entry.sentNanos
         || (restored.contains(topic.id) && topic.loss(entry).isPresent());
   }
 
-  /// A restore may leave out a deleted topic, and that of one topic leaves out all others.
+  /// The restore of one topic leaves out all other tables.
   public void onRewind(Rewind rewind) {
     seen.values().forEach(rows -> rows.values().removeIf(nanos -> nanos >= rewind.nanos()));
     if (rewind.isRestore()) {
-      seen.keySet().removeIf(id -> ledger.topic(id).deletedNanos != Entry.NEVER);
+      seen.keySet()
+          .removeIf(id -> !rewind.isWhole() && ledger.topic(id).deletedNanos != Entry.NEVER);
       restored.addAll(seen.keySet());
     }
   }

@@ -49,6 +49,10 @@ public final class TopicLedger {
   /// Whether a purge was tried, or it has left the trash.
   public boolean mayBePurged;
 
+  /// Whether an operator has tried to purge it. Unlike the end of its time in the trash, that also
+  /// removes its table.
+  public boolean wasAskedToPurge;
+
   /// Whether it has left the trash, or never entered it, although no operator tried to purge it.
   public boolean wasPurgedUnasked;
 

@@ -128,7 +128,8 @@ final class BackupFeature implements Feature {
             horizonNanos,
             world.nanosAt(response.restoredMs() + old.behindMs() + ROUNDING_MS),
             true,
-            notes));
+            notes,
+            topics.isEmpty()));
     response.notes().forEach(note -> StoreFeature.takeReport(world, note));
     return true;
   }

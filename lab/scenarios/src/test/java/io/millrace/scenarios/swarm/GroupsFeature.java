@@ -19,6 +19,7 @@ import io.millrace.scenarios.oracle.Rewind;
 import io.millrace.scenarios.oracle.Span;
 import io.millrace.simulator.SimulatedHost;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,11 +64,12 @@ final class GroupsFeature implements Feature {
       groups.add(group);
       long endNanos = world.nanos() + dice.millis(1_000, 8_000).toNanos();
       Tap protocol = group.endsWith("0") ? ProductClients.CLASSIC_GROUPS : ProductClients.NEWEST;
-      Tap commits =
-          isTransactional
-              ? new TransactionalCommits(audit, dice, this::topicId, world.site())
-              : this::watchCommits;
-      try (Client client = world.site().connect(host, protocol, commits);
+      List<Tap> taps = new ArrayList<>(List.of(protocol, this::watchCommits));
+      // Such a member also commits outside transactions, for example where it begins.
+      if (isTransactional) {
+        taps.add(new TransactionalCommits(audit, dice, this::topicId, world.site()));
+      }
+      try (Client client = world.site().connect(host, taps.toArray(Tap[]::new));
           Subscription subscription = subscribe(client, group)) {
         while (!stopped.getAsBoolean()
             && world.nanos() < endNanos

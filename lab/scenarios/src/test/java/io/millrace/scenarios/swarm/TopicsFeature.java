@@ -187,6 +187,7 @@ final class TopicsFeature implements Feature {
     for (TopicLedger topic : world.ledger().named(name)) {
       topic.beginDeletion(world.nanos());
       topic.mayBePurged |= purges;
+      topic.wasAskedToPurge |= purges;
     }
     world.note((purges ? "purge " : "delete ") + name);
     if (purges) {
