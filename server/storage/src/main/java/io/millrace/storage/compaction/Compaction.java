@@ -9,6 +9,7 @@ import io.millrace.protocol.record.RecordBatches;
 import io.millrace.protocol.record.RecordCursor;
 import io.millrace.storage.file.BatchHeader;
 import io.millrace.storage.file.LogConfig;
+import io.millrace.storage.health.LogFileLimit;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.log.SegmentSwap;
@@ -232,7 +233,8 @@ final class Compaction {
     if (!rewriting.tryLock()) {
       throw new IOException(REPAIRING);
     }
-    try {
+    // CompactionSpace limits the rewrite. Its indexes must not be refused before its records.
+    try (LogFileLimit.Exemption _ = log.home().reserve().logFiles().exempt(log.path())) {
       return log.isOffline() ? OptionalLong.empty() : rewrite(group, latest, mapped, transactions);
     } catch (DiskFullException e) {
       skipped = e;

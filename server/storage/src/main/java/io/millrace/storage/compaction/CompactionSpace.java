@@ -1,6 +1,7 @@
 package io.millrace.storage.compaction;
 
 import io.millrace.host.DiskFullException;
+import io.millrace.storage.health.LogFileLimit;
 import io.millrace.storage.log.PartitionLog;
 import java.io.IOException;
 
@@ -10,9 +11,6 @@ import java.io.IOException;
 /// still tried, because an input of superseded records needs almost no space. Such an attempt may
 /// fail every time, so it stays away from the reserve, unless the disk is short of space already.
 final class CompactionSpace {
-  /// What the swap needs afterwards.
-  private static final long MIN_FREE_BYTES = 8 << 20;
-
   private final PartitionLog log;
 
   /// The space that must stay free.
@@ -22,7 +20,7 @@ final class CompactionSpace {
     this.log = log;
     long free = freeBytes(log);
     long reserve = log.home().reserve().sizeInBytes();
-    long lowest = Math.max(MIN_FREE_BYTES, Math.min(reserve, free) / 2);
+    long lowest = Math.max(LogFileLimit.MIN_FREE_BYTES, Math.min(reserve, free) / 2);
     // Below this, deleted topics are purged and retention runs early.
     long comfortable = reserve + reserve / 2;
     if (free - inputBytes >= lowest) {

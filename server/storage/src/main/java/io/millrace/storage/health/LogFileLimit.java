@@ -13,6 +13,9 @@ public final class LogFileLimit {
   /// Far more than the files that are written to seal or delete a segment.
   public static final long LARGE_SEGMENT_BYTES = 1 << 20;
 
+  /// The free space that compactions and replacements of segments leave.
+  public static final long MIN_FREE_BYTES = 8 << 20;
+
   /// See [#exempt].
   public interface Exemption extends AutoCloseable {
     @Override
@@ -52,6 +55,14 @@ public final class LogFileLimit {
   /// reserve.
   public Exemption exemptToFree(Path log, long bytes) {
     return mayExempt(bytes) ? exempt(log) : () -> {};
+  }
+
+  /// Lowers the limit for the directory `log`, in which a compaction or upload may free up to
+  /// `bytes` afterwards. It may also free nothing, so [#MIN_FREE_BYTES] stay free.
+  public Exemption exemptToShrink(Path log, long bytes) {
+    return bytes >= LARGE_SEGMENT_BYTES && reserve.keepsFree(0, MIN_FREE_BYTES)
+        ? exempt(log)
+        : () -> {};
   }
 
   /// Whether [#exemptToFree] has an effect.

@@ -195,7 +195,7 @@ public final class LogReshaping {
   public void roll(long nowMs) throws IOException {
     guarded.write(
         state -> {
-          LogRetention.roll(state, home, nowMs);
+          LogRetention.rollToShrink(state, home, nowMs);
           return state;
         });
   }

@@ -52,7 +52,7 @@ public final class LogRetention {
 
     } else if (state.segments().count() == 1
         && isExpired(state.segments().active(), local, nowMs)) {
-      roll(state, home, nowMs);
+      rollToShrink(state, home, nowMs);
     }
     return state.segments().get(count).baseOffset();
   }
@@ -148,9 +148,18 @@ public final class LogRetention {
         && nowMs - active.createdMs() > Math.min(ms, MIN_MS_TO_ROLL);
   }
 
-  /// Rolls the active segment if it has records and there is space. A large one does not wait for
+  /// Rolls the active segment for its compaction or upload, which a nearly full disk needs most.
+  static void rollToShrink(LogState state, LogHome home, long nowMs)
+      throws LogDirectoryFailedException {
+    try (LogFileLimit.Exemption _ = state.exemptToShrink()) {
+      roll(state, home, nowMs);
+    }
+  }
+
+  /// Rolls the active segment if it has records and there is space. A large one needs less free
   /// space, because its compaction or upload may free more than the roll takes.
-  static void roll(LogState state, LogHome home, long nowMs) throws LogDirectoryFailedException {
+  private static void roll(LogState state, LogHome home, long nowMs)
+      throws LogDirectoryFailedException {
     int bytes = state.segments().active().sizeInBytes();
     if (bytes > 0
         && (bytes >= LogFileLimit.LARGE_SEGMENT_BYTES || home.reserve().logFiles().admitsOptional())

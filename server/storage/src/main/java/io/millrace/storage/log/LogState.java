@@ -18,6 +18,7 @@ import io.millrace.storage.health.DirectoryFailure;
 import io.millrace.storage.health.DiskReserve;
 import io.millrace.storage.health.LogDirectoryFailedException;
 import io.millrace.storage.health.LogDirectoryFullException;
+import io.millrace.storage.health.LogFileLimit;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.producer.LogLeadership;
 import io.millrace.storage.producer.ProducerReplay;
@@ -320,6 +321,11 @@ public final class LogState implements LogView {
     reserve
         .logFiles()
         .whileFreeing(path, segments.active().sizeInBytes(), () -> roll(endOffset, nowMs));
+  }
+
+  /// Lets the active segment be rolled on a nearly full disk: see [LogFileLimit#exemptToShrink].
+  LogFileLimit.Exemption exemptToShrink() {
+    return reserve.logFiles().exemptToShrink(path, segments.active().sizeInBytes());
   }
 
   /// Any segment of a tiered log may become the first, which needs a [StartSnapshot].

@@ -25,9 +25,6 @@ import java.util.concurrent.locks.ReentrantLock;
 /// - After a checkpoint with the new segment, the mark is removed. If there is no space for a
 ///   checkpoint, the next start scans the whole log.
 public final class SegmentSwap {
-  /// The free space required to begin a swap, because it cannot be left half done.
-  private static final long MIN_FREE_BYTES = 8 << 20;
-
   private final PartitionLog log;
   private final LogHome home;
   private final Disk disk;
@@ -62,7 +59,8 @@ public final class SegmentSwap {
       if (log.isOffline() || !isThere(old, first)) {
         return false;
       }
-      if (disk.space(path).usableBytes() < MIN_FREE_BYTES) {
+      // A swap cannot be left half done.
+      if (disk.space(path).usableBytes() < LogFileLimit.MIN_FREE_BYTES) {
         throw new DiskFullException("no space to replace segments of " + path);
       }
       log.flush();

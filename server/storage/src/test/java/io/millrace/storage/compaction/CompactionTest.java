@@ -43,6 +43,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Logs of keyed records, with several codecs, tombstones, and transactions that are committed and
@@ -454,6 +455,7 @@ public class CompactionTest {
   }
 
   @Test
+  @Timeout(120)
   void logsAreCompactedInTheBackground() throws Exception {
     try (LogDirectory opened = Fixture.open(path)) {
       PartitionLog log =
@@ -512,6 +514,7 @@ public class CompactionTest {
 
   /// The live records of the first log do not fit. The second is as large, but mostly superseded.
   @Test
+  @Timeout(120)
   void aLogThatCannotBeCompactedHoldsUpNoOther() throws Exception {
     Host host = Fixture.host();
     FaultyDisk disk = new FaultyDisk(host.disk());
@@ -530,6 +533,7 @@ public class CompactionTest {
       long before = small.sizeInBytes();
       long largeBefore = large.sizeInBytes();
       disk.mostUsableBytes = 8_500 << 10;
+      small.home().reserve().review();
       opened.compactWith(
           new CompactionOptions(true, Duration.ofMillis(1), KEY_BYTES, Double.MAX_VALUE));
       while (small.sizeInBytes() > before / 100) {
@@ -567,6 +571,7 @@ public class CompactionTest {
       }
       long before = log.sizeInBytes();
       disk.mostUsableBytes = 8_500 << 10;
+      log.home().reserve().review();
       for (int round = 0; round < 3; round++) {
         assertThatThrownBy(() -> compact(log, KEY_BYTES)).isInstanceOf(DiskFullException.class);
       }
