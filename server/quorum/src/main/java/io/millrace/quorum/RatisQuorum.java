@@ -256,8 +256,7 @@ final class RatisQuorum implements Quorum {
         List<Voter> reached =
             links.await(voter, () -> respondingFollowers(voter, admission), deadline);
         // A node of an earlier version has no metadata yet, and so may refuse brokers that it
-        // accepts
-        // later.
+        // accepts later.
         if (!response.candidate().equals(Candidate.UNKNOWN)) {
           admission.checkReady(reached, response.incarnation());
         }

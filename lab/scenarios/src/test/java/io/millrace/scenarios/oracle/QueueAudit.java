@@ -148,7 +148,7 @@ public final class QueueAudit {
     delivered.add(job);
     Span state = accepted.remove(new Job(job.id, record.offset()));
     // Like a restore, an undelete brings back only the start offsets.
-    if (state != null && job.topic != null && job.topic.bornNanos <= state.nanos()) {
+    if (state != null && job.topic.bornNanos <= state.nanos()) {
       repeated.put(job, state);
     } else if (isBelowFloor(job, record)) {
       // The start offset may have been anywhere in the state topic, of either cluster.

@@ -32,7 +32,7 @@ final class BackupFeature implements Feature {
   /// Times are in whole milliseconds, and a decision may be stamped with the next one.
   private static final long ROUNDING_MS = 2;
 
-  /// The topics whose records are not in the ledger. Nobody deletes them.
+  /// The topics that brokers write. No action of the swarm deletes them.
   private static final List<String> OTHER_TOPICS = List.of(SchemaAudit.TOPIC, QueueAudit.LETTERS);
 
   private final World world;
