@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -217,17 +218,35 @@ public final class Fixture {
   /// Copies a directory that may be in use, as a crash could leave it: first the files that
   /// describe the logs, then the logs themselves, which grow meanwhile.
   public static void copy(Path from, Path to) throws IOException {
-    List<Path> files;
-    try (Stream<Path> all = Files.walk(from)) {
-      files = all.sorted(Comparator.comparingInt(Path::getNameCount)).toList();
-    }
-    for (Path file : files) {
-      Path target = to.resolve(from.relativize(file));
-      if (Files.isDirectory(file)) {
-        Files.createDirectories(target);
-      } else if (!file.getFileName().toString().equals(".lock")) {
-        Files.copy(file, target);
+    List<Path> copies = new ArrayList<>();
+    while (!tryCopy(from, to, copies)) {
+      while (!copies.isEmpty()) {
+        Files.deleteIfExists(copies.removeLast());
       }
+    }
+  }
+
+  /// Returns false if a background task has deleted or renamed a file meanwhile. A copy that only
+  /// skipped that file would show a state that no crash leaves.
+  private static boolean tryCopy(Path from, Path to, List<Path> copies) throws IOException {
+    try (Stream<Path> all = Files.walk(from)) {
+      for (Path file : all.sorted(Comparator.comparingInt(Path::getNameCount)).toList()) {
+        Path target = to.resolve(from.relativize(file));
+        if (Files.isDirectory(file)) {
+          if (!Files.exists(target)) {
+            copies.add(Files.createDirectories(target));
+          }
+        } else if (!file.getFileName().toString().equals(".lock")) {
+          copies.add(Files.copy(file, target));
+        }
+      }
+      return true;
+    } catch (IOException | UncheckedIOException e) {
+      Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;
+      if (cause instanceof NoSuchFileException && Files.exists(from)) {
+        return false;
+      }
+      throw e;
     }
   }
 
