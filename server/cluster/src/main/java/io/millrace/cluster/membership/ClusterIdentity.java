@@ -13,6 +13,7 @@ import io.millrace.protocol.message.ErrorCode;
 import io.millrace.protocol.message.FollowMetadataRequest;
 import io.millrace.protocol.message.FollowMetadataResponse;
 import io.millrace.security.sasl.LoginException;
+import io.millrace.security.tls.TlsException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,10 +44,18 @@ public final class ClusterIdentity {
 
   private static final Duration REMINDER = Duration.ofMinutes(1);
 
+  /// How long a refusal counts once the voters are unreachable. The operator may be restarting them
+  /// to correct their settings. But voters with emptied directories do not listen either, until the
+  /// first has chosen an id.
+  private static final Duration REFUSAL_EXPIRY = Duration.ofSeconds(30);
+
   /// Asks a controller for its cluster id but no records: fetching all metadata of a large cluster
   /// may take longer than [#ATTEMPT].
   static final FollowMetadataRequest QUESTION =
       FollowMetadataRequest.builder().clusterId(null).offset(Long.MAX_VALUE).build();
+
+  private static final String CHECK_SUPER_USERS =
+      ". Check that the controllers have this node's user in super.users";
 
   private static final Pattern CERTIFICATE_ALERT =
       Pattern.compile("Received fatal alert: (\\w*certificate|unknown_ca)");
@@ -89,10 +99,11 @@ public final class ClusterIdentity {
     List<Quorum.Voter> voters = config.quorum().voters();
     Quorum.Voter first = voters.getFirst();
     Deadline patience = host.clock().deadlineIn(PATIENCE);
-    // It is kept, because the operator may restart the others to correct their settings.
     String refusal = null;
+    Deadline refusalEnd = Deadline.NEVER;
     while (true) {
       String problem = "";
+      String tlsProblem = null;
       for (Quorum.Voter voter : voters.reversed()) {
         try {
           if (voter.nodeId() != config.node().id()) {
@@ -101,15 +112,28 @@ public final class ClusterIdentity {
           }
         } catch (IOException e) {
           problem = String.valueOf(e.getMessage());
-          if (e instanceof RefusedException) {
-            refusal = problem + ". Check that the controllers have this node's user in super.users";
-          } else if (e instanceof LoginException || rejectsCertificate(e)) {
-            refusal = problem;
+          if (e instanceof RefusedException
+              || e instanceof LoginException
+              || rejectsCertificate(e)) {
+            refusal = e instanceof RefusedException ? problem + CHECK_SUPER_USERS : problem;
+            refusalEnd = host.clock().deadlineIn(REFUSAL_EXPIRY);
+          } else if (e instanceof TlsException || e instanceof SSLException) {
+            tlsProblem = problem;
           }
         }
       }
+      if (host.clock().isPast(refusalEnd)) {
+        refusal = null;
+      }
       // A voter that responds has a cluster id, so this node must not choose another.
       if (refusal == null && first.nodeId() == config.node().id()) {
+        if (tlsProblem != null) {
+          LOG.warn(
+              "This node chooses a new cluster id, because it cannot ask the other voters: {}. If"
+                  + " they have a cluster, correct the TLS settings and empty this node's"
+                  + " directories again",
+              tlsProblem);
+        }
         return Optional.empty();
       }
       if (refusal != null && host.clock().isPast(patience)) {
@@ -169,9 +193,7 @@ public final class ClusterIdentity {
           response = askOne(host, network, controller);
         } catch (IOException e) {
           if (e instanceof RefusedException) {
-            problem =
-                e.getMessage()
-                    + ". Check that the controllers have this node's user in super.users";
+            problem = e.getMessage() + CHECK_SUPER_USERS;
           }
           if (!isTold) {
             LOG.info(

@@ -13,8 +13,12 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.SingleVoter;
 import io.millrace.protocol.message.FollowMetadataResponse;
+import io.millrace.simulator.SimulatedHost;
+import io.millrace.simulator.Simulation;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +65,17 @@ final class ClusterIdentityTest {
         .contains("the-cluster");
   }
 
+  @Test
+  void aRefusalExpiresOnlyIfItIsNotRepeated() throws Exception {
+    IOException[] failures = new IOException[1_000]; // for 50 s
+    Arrays.fill(failures, alert("bad_certificate"));
+    assertThat(idOfFirstVoterAfter(failures)).contains("the-cluster");
+
+    Arrays.fill(failures, 1, failures.length, new ConnectException("Connection refused"));
+    assertThat(idOfFirstVoterAfter(Arrays.copyOf(failures, 500))).contains("the-cluster");
+    assertThat(idOfFirstVoterAfter(failures)).isEmpty();
+  }
+
   private static IOException alert(String name) {
     return new SSLHandshakeException("(%s) Received fatal alert: %s".formatted(name, name));
   }
@@ -72,15 +87,20 @@ final class ClusterIdentityTest {
     builder.set("node.id=1");
     builder.set("listeners=PLAINTEXT://b:1,CONTROLLER://b:9093");
     Iterator<IOException> next = List.of(failures).iterator();
-    return ClusterIdentity.askVoters(
-        new JdkHost((_, _) -> {}),
-        configOf(builder),
+    ClusterIdentity.Controllers other =
         _ -> {
           if (next.hasNext()) {
             throw next.next();
           }
           return FollowMetadataResponse.builder().clusterId("the-cluster").build();
-        });
+        };
+    try (Simulation simulation = new Simulation(1)) {
+      SimulatedHost host = simulation.host("b");
+      List<Optional<String>> ids = new ArrayList<>();
+      simulation.run(
+          host, "start", () -> ids.add(ClusterIdentity.askVoters(host, configOf(builder), other)));
+      return ids.getFirst();
+    }
   }
 
   private static BrokerConfig configOf(ServerProperties.Builder builder) {
