@@ -130,7 +130,12 @@ public final class LogRetention {
       throws LogDirectoryFailedException {
     Segment active = state.segments().active();
     boolean isOld = nowMs - active.createdMs() > state.config().segments().ms();
-    if (isOld || isLagging(active, state.config(), nowMs)) {
+    if (!isOld && !isLagging(active, state.config(), nowMs)) {
+      return;
+    }
+    if (state.config().retention().isCompacting() || state.isTiered()) {
+      rollToShrink(state, home, nowMs);
+    } else {
       roll(state, home, nowMs);
     }
   }

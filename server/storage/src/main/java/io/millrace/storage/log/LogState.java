@@ -330,9 +330,13 @@ public final class LogState implements LogView {
 
   /// Any segment of a tiered log may become the first, which needs a [StartSnapshot].
   private boolean isPinned(long snapshotOffset) {
-    return remote.get() != null
+    return isTiered()
         && snapshotOffset >= segments.first().baseOffset()
         && segments.get(segments.indexOf(snapshotOffset)).baseOffset() == snapshotOffset;
+  }
+
+  boolean isTiered() {
+    return remote.get() != null;
   }
 
   void setRemote(Supplier<@Nullable RemoteLog> current) {

@@ -26,7 +26,8 @@ final class RollOnFullDiskTest {
   enum Purpose {
     COMPACTION,
     UPLOAD,
-    AGE
+    AGE,
+    AGE_OF_COMPACTED
   }
 
   @ParameterizedTest
@@ -37,7 +38,8 @@ final class RollOnFullDiskTest {
     "UPLOAD, 1500, 9, 2",
     "UPLOAD, 1500, 7, 1",
     "UPLOAD, 500, 9, 1",
-    "AGE, 1500, 9, 1"
+    "AGE, 1500, 9, 1",
+    "AGE_OF_COMPACTED, 1500, 9, 2"
   })
   void aLargeSegmentIsRolledToShrinkIt(Purpose purpose, int kilobytes, int freeMb, int segments)
       throws IOException {
@@ -45,11 +47,14 @@ final class RollOnFullDiskTest {
     FaultyDisk disk = new FaultyDisk(host.disk());
     var options = Fixture.OPTIONS.withReserveBytes(Optional.of(RESERVE_BYTES));
     try (LogDirectory directory = LogDirectory.open(Fixture.withDisk(host, disk), path, options)) {
-      PartitionLog log = Fixture.openLog(directory, Fixture.CONFIG);
+      boolean isCompacted = purpose == Purpose.COMPACTION || purpose == Purpose.AGE_OF_COMPACTED;
+      LogConfig config =
+          ConfigBuilder.from(Fixture.CONFIG).cleanupPolicy(!isCompacted, isCompacted).build();
+      PartitionLog log = Fixture.openLog(directory, config);
       long nowMs = host.clock().wallMs();
       for (int i = 0; i < kilobytes / 100; i++) {
         Fixture.append(
-            log, new RecordBatchBuilder().append(nowMs, null, new byte[100 << 10]).build());
+            log, new RecordBatchBuilder().append(nowMs, new byte[1], new byte[100 << 10]).build());
       }
       disk.mostUsableBytes = (long) freeMb << 20;
       log.home().reserve().review();
@@ -60,7 +65,7 @@ final class RollOnFullDiskTest {
       switch (purpose) {
         case COMPACTION -> log.reshaping().roll(laterMs);
         case UPLOAD -> log.reshaping().deleteUploaded(local, 0, laterMs);
-        case AGE -> assertThat(log.reshaping().deleteExpired(laterMs)).isZero();
+        case AGE, AGE_OF_COMPACTED -> assertThat(log.reshaping().deleteExpired(laterMs)).isZero();
       }
 
       assertThat(log.view().segments().count()).isEqualTo(segments);
