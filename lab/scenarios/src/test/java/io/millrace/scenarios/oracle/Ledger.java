@@ -4,6 +4,7 @@ import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.client.record.Receipt;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ConfigResource;
+import io.millrace.metadata.DeletedTopic;
 import io.millrace.metadata.Topic;
 import io.millrace.metadata.config.Config;
 import io.millrace.protocol.RecordData;
@@ -222,7 +223,7 @@ public final class Ledger {
   private boolean isInItsTopic(Entry entry) {
     TopicLedger topic = Objects.requireNonNull(entry.topic);
     return topic.deletedNanos == Entry.NEVER
-        && (!entry.isByName || named(topic.name).stream().noneMatch(each -> each.mayBeDeleted));
+        && (!entry.isByName || named(topic.name).stream().noneMatch(each -> each.isNameInDoubt));
   }
 
   /// Judges all topics of a cluster.
@@ -233,9 +234,12 @@ public final class Ledger {
 
   /// Called after all audits. From now on only the present settings excuse a record.
   public void forgetOldSettings(Metadata site) {
-    topics.values().stream()
-        .filter(each -> each.deletedNanos == Entry.NEVER)
-        .forEach(TopicLedger::forgetSettings);
+    for (TopicLedger topic : topics.values()) {
+      if (topic.deletedNanos == Entry.NEVER) {
+        topic.forgetSettings();
+        topic.isNameInDoubt = false;
+      }
+    }
     applySettings(site);
   }
 
@@ -251,12 +255,13 @@ public final class Ledger {
     if (image == watched || image.offset() < 0 || isRewinding) {
       return;
     }
+    ClusterImage before = watched;
     watched = image;
     for (TopicLedger topic : topics.values()) {
       if (topic.deletedNanos == Entry.NEVER && image.topic(topic.id).isEmpty()) {
-        Checks.require(topic.mayBeDeleted, () -> "topic " + topic + " has vanished");
-        topic.deletedNanos = nanos.getAsLong();
+        topic.noteDeleted(nanos());
       }
+      checkSettingsInTrash(topic, before, image);
       if (!topic.mayBePurged && !image.topics().isKept(topic.id)) {
         topic.mayBePurged = true;
         topic.wasPurgedUnasked = true;
@@ -264,6 +269,26 @@ public final class Ledger {
       topic.noteUploads(image.archive(), nanos());
     }
     applySettings(site);
+  }
+
+  /// The audits believe the settings in the metadata, so a wrong one would excuse what it deletes.
+  private static void checkSettingsInTrash(
+      TopicLedger topic, ClusterImage before, ClusterImage after) {
+    if (before.topic(topic.id).isEmpty() || after.topic(topic.id).isEmpty()) {
+      ownSettings(before, topic.id)
+          .ifPresent(
+              old ->
+                  ownSettings(after, topic.id)
+                      .ifPresent(now -> topic.settings.checkKept(topic.name, old, now)));
+    }
+  }
+
+  /// Those of a live or deleted topic.
+  private static Optional<Map<String, String>> ownSettings(ClusterImage image, Uuid id) {
+    return image
+        .topic(id)
+        .<Map<String, String>>map(live -> image.config(ConfigResource.topic(live.name())))
+        .or(() -> image.topics().trash().find(id).map(DeletedTopic::settings));
   }
 
   /// Notes where a replica begins on its disk, while it is tiered. Once its node knows that tiering
@@ -332,7 +357,10 @@ public final class Ledger {
           .ifPresent(restored -> topic.abandonFrom(restored.partitionCount()));
       topic.mayBePurged = !site.image().topics().isKept(topic.id);
       topic.mayBeDeleted |= topic.mayBePurged;
+      topic.isNameInDoubt = topic.mayBeDeleted;
+      topic.deletionsSeen = 0;
     }
+    watched = ClusterImage.EMPTY;
     isRewinding = false;
     watch(site);
   }

@@ -1,7 +1,9 @@
 package io.millrace.scenarios.oracle;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 
 /// The settings that one topic has had of its own.
@@ -9,7 +11,25 @@ public final class SettingsHistory {
   /// When each state was last replaced.
   private final Map<Map<String, String>, Long> untilNanos = new LinkedHashMap<>();
 
+  private final Set<Map.Entry<String, String>> asked = new HashSet<>();
   private Map<String, String> current = Map.of();
+
+  /// Notes that an operator tries to set a value.
+  public void noteAsked(String name, String value) {
+    asked.add(Map.entry(name, value));
+  }
+
+  /// Checks the settings across a deletion or an undelete, which change none. The same step may
+  /// have brought a change by an operator.
+  void checkKept(String topic, Map<String, String> before, Map<String, String> after) {
+    Checks.require(
+        after.keySet().containsAll(before.keySet())
+            && after.entrySet().stream()
+                .allMatch(each -> before.entrySet().contains(each) || asked.contains(each)),
+        () ->
+            "topic %s has the settings %s after a deletion or an undelete, but had %s"
+                .formatted(topic, after, before));
+  }
 
   void note(Map<String, String> settings, long nanos) {
     untilNanos.replace(current, nanos);

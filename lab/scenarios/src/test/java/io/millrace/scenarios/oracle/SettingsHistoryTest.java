@@ -2,12 +2,28 @@ package io.millrace.scenarios.oracle;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class SettingsHistoryTest {
   private static boolean wasDefault(String name, String value) {
     return name.equals("default") && value.equals("1");
+  }
+
+  @Test
+  void theTrashChangesNoSetting() {
+    SettingsHistory history = new SettingsHistory();
+    history.noteAsked("a", "2");
+    Map<String, String> before = Map.of("a", "1");
+
+    history.checkKept("t", before, before);
+    history.checkKept("t", before, Map.of("a", "2"));
+    for (Map<String, String> after :
+        List.<Map<String, String>>of(Map.of(), Map.of("a", "3"), Map.of("a", "1", "b", "2"))) {
+      assertThatThrownBy(() -> history.checkKept("t", before, after))
+          .hasMessageContaining("but had {a=1}");
+    }
   }
 
   @Test

@@ -43,6 +43,15 @@ public final class TopicLedger {
   /// Whether an operator has tried to delete it.
   public boolean mayBeDeleted;
 
+  /// Whether a broker may still take one of its names for another topic, or it for deleted. An
+  /// audit that finds it alive ends that.
+  public boolean isNameInDoubt;
+
+  private int deletionsAsked;
+
+  /// Counts anew after a rewind, because a mirror may repeat the deletions of its source.
+  int deletionsSeen;
+
   /// When an operator first tried to delete it, since it last appeared.
   private long deletionAskedNanos = -1;
 
@@ -173,9 +182,17 @@ public final class TopicLedger {
   /// Notes that an operator asks to delete the topic.
   public void beginDeletion(long nanos) {
     mayBeDeleted = true;
+    isNameInDoubt = true;
+    deletionsAsked++;
     if (deletionAskedNanos < bornNanos) {
       deletionAskedNanos = nanos;
     }
+  }
+
+  /// Notes that the metadata have ceased to show it. One command excuses one deletion.
+  void noteDeleted(long nanos) {
+    Checks.require(++deletionsSeen <= deletionsAsked, () -> "topic " + this + " has vanished");
+    deletedNanos = nanos;
   }
 
   /// The earliest time that its deletion may carry. The controller takes the time at its decision,

@@ -99,6 +99,9 @@ final class TopicsFeature implements Feature {
     Map<String, Optional<String>> values = new TreeMap<>();
     for (int i = 0; i < changes.length; i += 2) {
       values.put(changes[i], Optional.of(changes[i + 1]));
+      for (TopicLedger each : world.ledger().named(topic)) {
+        each.settings.noteAsked(changes[i], changes[i + 1]);
+      }
     }
     world.note("set " + topic + " " + List.of(changes));
     client.admin().settings().change(SettingsOf.TOPIC, topic, values);
@@ -170,7 +173,7 @@ final class TopicsFeature implements Feature {
       }
     }
     // A broker that is behind may have trimmed a deleted topic of that name.
-    if (candidates.size() == 1 && !candidates.getFirst().mayBeDeleted) {
+    if (candidates.size() == 1 && !candidates.getFirst().isNameInDoubt) {
       candidates
           .getFirst()
           .partition(partition.partition())
