@@ -613,4 +613,18 @@ final class ClientTroubleTest {
     assertThat(offsets).hasSize(100).isSorted();
     assertThat(refusal.join()).hasMessageEndingWith("partition 7 does not exist");
   }
+
+  /// A flush that ran a callback would do so beside the later ones, and outside their guards.
+  @Test
+  void aFlushRunsNoCallback(TestBroker broker) {
+    Topic<String, String> news = broker.client().topic("news");
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    for (int round = 0; round < 100; round++) {
+      for (int i = 0; i < 500; i++) {
+        news.sendAsync("key", "value", (_, _) -> threads.add(Thread.currentThread()));
+      }
+      broker.client().flush();
+    }
+    assertThat(threads).isNotEmpty().doesNotContain(Thread.currentThread());
+  }
 }

@@ -2,11 +2,13 @@ package io.millrace.client.internal.produce;
 
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
+import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.observe.ClientEvent.Kind;
 import io.millrace.client.observe.Metric;
 import io.millrace.client.observe.Tracer;
 import io.millrace.client.record.Receipt;
+import io.millrace.client.record.SendCallback;
 import io.millrace.host.StopSignal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,10 @@ final class PendingReceipt extends CompletableFuture<Receipt> {
   /// Whether the application is certain to see a failure. Most callers ignore the future of `post`.
   private final boolean isWatched;
 
+  /// Not a dependent stage: any thread that waits for a future may run those, as in a flush, and so
+  /// out of order.
+  private @Nullable SendCallback callback;
+
   /// Prevents double counting: a stopping client fails records whose response may still arrive.
   private final AtomicBoolean hasOutcome = new AtomicBoolean();
 
@@ -39,13 +45,23 @@ final class PendingReceipt extends CompletableFuture<Receipt> {
     this.isWatched = isWatched;
   }
 
+  PendingReceipt(
+      Observation observation, String topic, SerializedRecord record, SendCallback callback) {
+    this(observation, topic, record, true);
+    this.callback = callback;
+  }
+
   @Override
   public boolean complete(Receipt receipt) {
     if (!hasOutcome.getAndSet(true)) {
       observation.metrics().add(Metric.RECORDS_SENT, 1);
       span.end(null);
     }
-    return super.complete(receipt);
+    boolean isFirst = super.complete(receipt);
+    if (isFirst) {
+      runCallback(receipt, null);
+    }
+    return isFirst;
   }
 
   /// The application can call this too, for example through `orTimeout`. The record is then still
@@ -55,7 +71,23 @@ final class PendingReceipt extends CompletableFuture<Receipt> {
     if (failure instanceof ClientException && !hasOutcome.getAndSet(true)) {
       report(failure);
     }
-    return super.completeExceptionally(failure);
+    boolean isFirst = super.completeExceptionally(failure);
+    if (isFirst) {
+      runCallback(null, failure);
+    }
+    return isFirst;
+  }
+
+  private void runCallback(@Nullable Receipt receipt, @Nullable Throwable failure) {
+    if (callback == null) {
+      return;
+    }
+    try {
+      callback.completed(receipt, (ClientException) failure);
+    } catch (Throwable e) {
+      String text = "a callback threw " + Failures.describe(e);
+      observation.events().report(Kind.CALLBACK_FAILED, "topic '" + topic + "'", text, e);
+    }
   }
 
   private void report(Throwable failure) {

@@ -6,11 +6,9 @@ import io.millrace.client.cluster.Node;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.CallbackScope;
-import io.millrace.client.internal.observe.Failures;
 import io.millrace.client.internal.observe.MetricValues;
 import io.millrace.client.internal.observe.Observation;
 import io.millrace.client.internal.observe.RetryTracker;
-import io.millrace.client.observe.ClientEvent;
 import io.millrace.client.observe.Metric;
 import io.millrace.client.record.Receipt;
 import io.millrace.client.record.SendCallback;
@@ -95,26 +93,9 @@ public final class Producer implements Closeable {
     return receipt;
   }
 
-  /// Sends a record without blocking. The callback is registered first, so that callbacks run in
-  /// order.
+  /// Sends a record without blocking.
   public void send(String topic, SerializedRecord record, SendCallback callback) {
-    CompletableFuture<Receipt> receipt = new PendingReceipt(observation, topic, record, true);
-    var unused =
-        receipt.whenComplete(
-            (stored, failure) -> {
-              try {
-                callback.completed(stored, (ClientException) failure);
-              } catch (Throwable e) {
-                observation
-                    .events()
-                    .report(
-                        ClientEvent.Kind.CALLBACK_FAILED,
-                        "topic '" + topic + "'",
-                        "a callback threw " + Failures.describe(e),
-                        e);
-              }
-            });
-    send(topic, record, receipt);
+    send(topic, record, new PendingReceipt(observation, topic, record, callback));
   }
 
   private void send(String topic, SerializedRecord record, CompletableFuture<Receipt> receipt) {
