@@ -10,15 +10,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the tests in `deploy/test`, which need root for their namespaces.
-@Timeout(1_200)
+@Timeout(600)
 @Tag("deploy")
 final class DeployTest {
   private static final Path TESTS = Path.of("../../deploy/test");
+  private static final String ROLLOUT = "test_rollout";
 
   static List<String> modules() throws IOException {
     try (Stream<Path> files = Files.list(TESTS)) {
@@ -26,6 +28,7 @@ final class DeployTest {
           .map(file -> String.valueOf(file.getFileName()))
           .filter(name -> name.startsWith("test_") && name.endsWith(".py"))
           .map(name -> name.substring(0, name.lastIndexOf('.')))
+          .filter(name -> !name.equals(ROLLOUT))
           .sorted()
           .toList();
     }
@@ -34,6 +37,16 @@ final class DeployTest {
   @ParameterizedTest
   @MethodSource("modules")
   void passes(String tests) throws Exception {
+    check(tests);
+  }
+
+  @Test
+  @Timeout(1_200)
+  void theChartRollsOutUnderKubernetesControllers() throws Exception {
+    check(ROLLOUT);
+  }
+
+  private static void check(String tests) throws Exception {
     assumeThat(System.getProperty("user.name")).isEqualTo("root");
     assumeThat(System.getProperty("os.name")).isEqualTo("Linux");
 
