@@ -39,9 +39,6 @@ import org.slf4j.LoggerFactory;
 final class LogTruncation {
   private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
 
-  /// The space needed in addition to a copy, for indexes and a checkpoint.
-  private static final long MIN_FREE_BYTES = 8 << 20;
-
   /// A longer truncation replays the producers, instead of reading what it removes.
   private static final long MAX_INSPECTED_BYTES = 256 << 20;
 
@@ -224,7 +221,7 @@ final class LogTruncation {
   /// A segment that is hard-linked from another directory is truncated by copying the part to keep.
   private void requireSpaceToCopy(Segment segment, int size) throws IOException {
     if (LinkedSegments.contains(disk, path, segment.baseOffset())
-        && disk.space(path).usableBytes() < size + MIN_FREE_BYTES) {
+        && disk.space(path).usableBytes() < size + LogFileLimit.MIN_FREE_BYTES) {
       throw new DiskFullException("no space to copy the start of " + segment);
     }
   }

@@ -10,7 +10,9 @@ import io.millrace.storage.Fixture;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.log.PartitionLog;
+import io.millrace.storage.log.RemoteLog;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +29,8 @@ final class RollOnFullDiskTest {
     COMPACTION,
     UPLOAD,
     AGE,
-    AGE_OF_COMPACTED
+    AGE_OF_COMPACTED,
+    AGE_OF_TIERED
   }
 
   @ParameterizedTest
@@ -39,7 +42,8 @@ final class RollOnFullDiskTest {
     "UPLOAD, 1500, 7, 1",
     "UPLOAD, 500, 9, 1",
     "AGE, 1500, 9, 1",
-    "AGE_OF_COMPACTED, 1500, 9, 2"
+    "AGE_OF_COMPACTED, 1500, 9, 2",
+    "AGE_OF_TIERED, 1500, 9, 2"
   })
   void aLargeSegmentIsRolledToShrinkIt(Purpose purpose, int kilobytes, int freeMb, int segments)
       throws IOException {
@@ -56,6 +60,9 @@ final class RollOnFullDiskTest {
         Fixture.append(
             log, new RecordBatchBuilder().append(nowMs, new byte[1], new byte[100 << 10]).build());
       }
+      if (purpose == Purpose.AGE_OF_TIERED) {
+        log.attach(RollOnFullDiskTest::emptyStore);
+      }
       disk.mostUsableBytes = (long) freeMb << 20;
       log.home().reserve().review();
 
@@ -65,10 +72,18 @@ final class RollOnFullDiskTest {
       switch (purpose) {
         case COMPACTION -> log.reshaping().roll(laterMs);
         case UPLOAD -> log.reshaping().deleteUploaded(local, 0, laterMs);
-        case AGE, AGE_OF_COMPACTED -> assertThat(log.reshaping().deleteExpired(laterMs)).isZero();
+        case AGE, AGE_OF_COMPACTED, AGE_OF_TIERED ->
+            assertThat(log.reshaping().deleteExpired(laterMs)).isZero();
       }
 
       assertThat(log.view().segments().count()).isEqualTo(segments);
     }
+  }
+
+  /// Has only offsets, which are all 0.
+  private static RemoteLog emptyStore() {
+    Class<?>[] types = {RemoteLog.class};
+    return (RemoteLog)
+        Proxy.newProxyInstance(RemoteLog.class.getClassLoader(), types, (_, _, _) -> 0L);
   }
 }
