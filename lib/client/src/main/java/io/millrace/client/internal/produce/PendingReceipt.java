@@ -28,9 +28,9 @@ final class PendingReceipt extends CompletableFuture<Receipt> {
   /// Whether the application is certain to see a failure. Most callers ignore the future of `post`.
   private final boolean isWatched;
 
-  /// Not a dependent stage: any thread that waits for a future may run those, as in a flush, and so
-  /// out of order.
-  private @Nullable SendCallback callback;
+  /// Runs on the thread that completes the record. As a dependent stage it could run on any thread
+  /// that waits for the future, such as one in `flush`, and so out of order.
+  private final @Nullable SendCallback callback;
 
   /// Prevents double counting: a stopping client fails records whose response may still arrive.
   private final AtomicBoolean hasOutcome = new AtomicBoolean();
@@ -39,15 +39,19 @@ final class PendingReceipt extends CompletableFuture<Receipt> {
 
   PendingReceipt(
       Observation observation, String topic, SerializedRecord record, boolean isWatched) {
+    this(observation, topic, record, isWatched, null);
+  }
+
+  PendingReceipt(
+      Observation observation,
+      String topic,
+      SerializedRecord record,
+      boolean isWatched,
+      @Nullable SendCallback callback) {
     this.observation = observation;
     this.topic = topic;
     this.span = record.span();
     this.isWatched = isWatched;
-  }
-
-  PendingReceipt(
-      Observation observation, String topic, SerializedRecord record, SendCallback callback) {
-    this(observation, topic, record, true);
     this.callback = callback;
   }
 

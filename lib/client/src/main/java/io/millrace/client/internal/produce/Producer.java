@@ -95,7 +95,7 @@ public final class Producer implements Closeable {
 
   /// Sends a record without blocking.
   public void send(String topic, SerializedRecord record, SendCallback callback) {
-    send(topic, record, new PendingReceipt(observation, topic, record, callback));
+    send(topic, record, new PendingReceipt(observation, topic, record, true, callback));
   }
 
   private void send(String topic, SerializedRecord record, CompletableFuture<Receipt> receipt) {
