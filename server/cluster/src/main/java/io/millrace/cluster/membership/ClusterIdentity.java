@@ -112,10 +112,9 @@ public final class ClusterIdentity {
           }
         } catch (IOException e) {
           problem = String.valueOf(e.getMessage());
-          if (e instanceof RefusedException
-              || e instanceof LoginException
-              || rejectsCertificate(e)) {
-            refusal = e instanceof RefusedException ? problem + CHECK_SUPER_USERS : problem;
+          Optional<String> reason = refusalIn(e);
+          if (reason.isPresent()) {
+            refusal = reason.get();
             refusalEnd = host.clock().deadlineIn(REFUSAL_EXPIRY);
           } else if (e instanceof TlsException || e instanceof SSLException) {
             tlsProblem = problem;
@@ -153,6 +152,16 @@ public final class ClusterIdentity {
       }
       host.clock().sleep(QUICK_PAUSE);
     }
+  }
+
+  /// The reason, if the failure shows that a running voter has refused this node.
+  private static Optional<String> refusalIn(IOException failure) {
+    if (failure instanceof RefusedException) {
+      return Optional.of(failure.getMessage() + CHECK_SUPER_USERS);
+    }
+    return failure instanceof LoginException || rejectsCertificate(failure)
+        ? Optional.of(String.valueOf(failure.getMessage()))
+        : Optional.empty();
   }
 
   /// Other TLS failures prove no voter: a router may send an alert while its backend is down.
