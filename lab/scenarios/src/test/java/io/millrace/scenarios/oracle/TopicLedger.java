@@ -43,13 +43,14 @@ public final class TopicLedger {
   /// Whether an operator has tried to delete it.
   public boolean mayBeDeleted;
 
-  /// Whether a broker may still take one of its names for another topic, or it for deleted. An
-  /// audit that finds it alive ends that.
+  /// Whether a broker with stale metadata may see it as deleted, or resolve its name to another
+  /// topic. Reset by an audit that finds the topic alive.
   public boolean isNameInDoubt;
 
   private int deletionsAsked;
 
-  /// Counts anew after a rewind, because a mirror may repeat the deletions of its source.
+  /// The number of deletions in the metadata since the last rewind. A mirror may repeat those of
+  /// its source.
   int deletionsSeen;
 
   /// When an operator first tried to delete it, since it last appeared.
