@@ -25,6 +25,7 @@ import io.millrace.protocol.message.ErrorCode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -149,6 +150,83 @@ final class SendingTest {
       Thread.sleep(300);
       news.send("key", "after");
       assertThat(broker.records("news", 2)).hasSize(2);
+    }
+  }
+
+  @Test
+  void applicationCodeMayLeaveTheInterruptFlagSet(TestBroker broker) {
+    try (Client client = Client.connect(events.settings(broker))) {
+      Topic<String, String> news = client.topic("news");
+      news.sendAsync("key", "first", (_, _) -> Thread.currentThread().interrupt());
+      client.flush();
+      assertThat(news.send("key", "second").offset()).isOne();
+
+      // A record for a wrong partition fails on the application's thread, whose flag is its own.
+      news.partitionedBy((_, _) -> 7)
+          .sendAsync("key", "third", (_, _) -> Thread.currentThread().interrupt());
+      assertThat(Thread.interrupted()).isTrue();
+    }
+    assertThat(events.of(Kind.CLIENT_FAILED)).isEmpty();
+  }
+
+  @Test
+  void aTaskThatIsInterruptedFromOutsideStopsTheClient(TestBroker broker) throws Exception {
+    try (Client client = Client.connect(events.settings(broker))) {
+      Topic<String, String> news = client.topic("news");
+      CompletableFuture<Thread> task = new CompletableFuture<>();
+      news.sendAsync("key", "first", (_, _) -> task.complete(Thread.currentThread()));
+      client.flush();
+      task.get().interrupt();
+      task.get().join();
+      assertThatExceptionOfType(ClientException.Closed.class)
+          .isThrownBy(() -> news.send("key", "second"))
+          .withCauseInstanceOf(InterruptedException.class);
+    }
+  }
+
+  @Test
+  void aFailureWithoutACallbackIsLogged(TestBroker broker) {
+    broker.fail(ApiKey.PRODUCE, ErrorCode.INVALID_RECORD, 1);
+    try (Client client = Client.connect(events.settings(broker))) {
+      client.topic("news").sendAsync("key", "value", null);
+    }
+    assertThat(events.of(Kind.SEND_FAILED))
+        .extracting(ClientEvent::level)
+        .containsExactly(Level.WARNING);
+  }
+
+  @Test
+  void callbacksStayInOrderWhenTheLeaderMoves() throws Exception {
+    try (TestBroker broker = TestBroker.start(2, Map.of());
+        Client client = Client.connect(events.settings(broker))) {
+      client.admin().topics().create(new NewTopic("news", 1, 2, Map.of()));
+      Topic<String, String> news = client.topic("news");
+      List<String> ended = new CopyOnWriteArrayList<>();
+      CompletableFuture<Boolean> hasBegun = new CompletableFuture<>();
+      CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+      news.sendAsync(
+          "key",
+          "first",
+          (_, _) -> {
+            hasBegun.complete(true);
+            mayEnd.join();
+            ended.add("first");
+          });
+      hasBegun.get();
+      int leader = broker.moveLeader("news", 0);
+      while (client.describe("news").partitions().getFirst().leader() != leader) {
+        Thread.sleep(5);
+      }
+
+      news.sendAsync("key", "second", (_, _) -> ended.add("second"));
+      while (client.metric(Metric.PRODUCE_REQUESTS) < 2) {
+        Thread.sleep(5);
+      }
+      // Only gives a wrong order the time to show.
+      Thread.sleep(100);
+      mayEnd.complete(true);
+      client.flush();
+      assertThat(ended).containsExactly("first", "second");
     }
   }
 

@@ -74,12 +74,13 @@ public final class Topic<K, V> {
   /// Like [#sendAsync(NewRecord)], with a callback instead of a future.
   ///
   /// The callback must return quickly. It runs on a client thread, or on the calling thread if the
-  /// record fails immediately. An exception from the callback is logged.
-  public void sendAsync(NewRecord<K, V> record, SendCallback callback) {
+  /// record fails immediately. An exception from the callback is logged. Without a callback, a
+  /// failure is logged.
+  public void sendAsync(NewRecord<K, V> record, @Nullable SendCallback callback) {
     producer.get().send(name(), encode(record), callback);
   }
 
-  public void sendAsync(@Nullable K key, @Nullable V value, SendCallback callback) {
+  public void sendAsync(@Nullable K key, @Nullable V value, @Nullable SendCallback callback) {
     sendAsync(NewRecord.of(key, value), callback);
   }
 

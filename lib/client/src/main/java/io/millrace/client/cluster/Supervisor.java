@@ -3,8 +3,10 @@ package io.millrace.client.cluster;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.observe.Events;
 import io.millrace.client.internal.observe.Failures;
+import io.millrace.client.internal.observe.TaskInterrupts;
 import io.millrace.client.observe.ClientEvent;
 import io.millrace.host.Tasks;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -27,18 +29,25 @@ public final class Supervisor implements Tasks {
 
   @Override
   public Task start(String name, Body body) {
-    return tasks.start(name, supervised(name, body));
+    TaskInterrupts interrupts = new TaskInterrupts();
+    return interrupts.track(tasks.start(name, supervised(name, body, interrupts)));
   }
 
   @Override
   public Task startDedicated(String name, Body body) {
-    return tasks.startDedicated(name, supervised(name, body));
+    TaskInterrupts interrupts = new TaskInterrupts();
+    return interrupts.track(tasks.startDedicated(name, supervised(name, body, interrupts)));
   }
 
-  private Body supervised(String name, Body body) {
+  private Body supervised(String name, Body body, TaskInterrupts interrupts) {
     return () -> {
       try {
-        body.run();
+        interrupts.run(body);
+      } catch (IOException | InterruptedException e) {
+        if (!interrupts.isCancelled()) {
+          stopClient(name, e);
+        }
+        throw e;
       } catch (RuntimeException | Error e) {
         stopClient(name, e);
         throw e;

@@ -12,11 +12,15 @@ public final class CallbackScope {
       callbacks.run();
       return;
     }
+    boolean wasInterrupted = Thread.currentThread().isInterrupted();
     IS_INSIDE.set(true);
     try {
       callbacks.run();
     } finally {
       IS_INSIDE.remove();
+      if (!wasInterrupted && Thread.currentThread().isInterrupted()) {
+        TaskInterrupts.clearUnlessCancelled();
+      }
     }
   }
 

@@ -103,6 +103,9 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private @Nullable ClientException closeReason;
 
+  @GuardedBy("lock")
+  private final CallbackOrder callbackOrder;
+
   private final Clock clock;
 
   @GuardedBy("lock")
@@ -130,6 +133,7 @@ final class PartitionQueue {
     this.identity = identity;
     this.memory = memory;
     this.completions = completions;
+    this.callbackOrder = new CallbackOrder(completions, clock);
     this.clock = clock;
     this.sequences = new SequenceNumbers(clock);
     this.batchBytes = settings.batchBytes();
@@ -379,7 +383,8 @@ final class PartitionQueue {
     return next[0];
   }
 
-  private Next returned(Batch batch, Outcome outcome, boolean isLate, List<Runnable> news) {
+  private Next returned(Batch batch, Outcome outcome, boolean isLate, List<Runnable> ordered) {
+    List<Runnable> news = new ArrayList<>();
     lock.lock();
     try {
       inFlight.remove(batch);
@@ -389,7 +394,11 @@ final class PartitionQueue {
       } else {
         returned.add(new Returned(batch, outcome));
       }
-      return inFlight.isEmpty() ? settle(isLate, news) : Next.NOTHING;
+      Next next = inFlight.isEmpty() ? settle(isLate, news) : Next.NOTHING;
+      if (!news.isEmpty()) {
+        ordered.add(callbackOrder.afterEarlier(news));
+      }
+      return next;
     } finally {
       lock.unlock();
     }

@@ -94,8 +94,8 @@ public final class Producer implements Closeable {
   }
 
   /// Sends a record without blocking.
-  public void send(String topic, SerializedRecord record, SendCallback callback) {
-    send(topic, record, new PendingReceipt(observation, topic, record, true, callback));
+  public void send(String topic, SerializedRecord record, @Nullable SendCallback callback) {
+    send(topic, record, new PendingReceipt(observation, topic, record, callback != null, callback));
   }
 
   private void send(String topic, SerializedRecord record, CompletableFuture<Receipt> receipt) {
