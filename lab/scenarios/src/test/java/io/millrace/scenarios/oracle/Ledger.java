@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,9 @@ public final class Ledger {
 
   /// The settings that a topic without any of its own has had, by the values that were given.
   private final Map<Map<String, String>, Config> defaults = new LinkedHashMap<>();
+
+  /// The settings with which operators have tried to create each name.
+  private final Map<String, Set<Map<String, String>>> creations = new HashMap<>();
 
   private final Set<String> transactedNames = new TreeSet<>();
   private final Excuses excuses = new Excuses();
@@ -107,6 +111,10 @@ public final class Ledger {
     topic.name = name;
     topic.names.add(name);
     return topic;
+  }
+
+  public void noteAskedToCreate(String name, Map<String, String> settings) {
+    creations.computeIfAbsent(name, _ -> new LinkedHashSet<>()).add(new TreeMap<>(settings));
   }
 
   /// Notes that a transaction tries to send a record to the topic of this name.
@@ -268,7 +276,20 @@ public final class Ledger {
       }
       topic.noteUploads(image.archive(), nanos());
     }
+    image.topics().all().stream()
+        .filter(each -> !topics.containsKey(each.id()))
+        .forEach(each -> checkCreated(each.name(), image));
     applySettings(site);
+  }
+
+  private void checkCreated(String name, ClusterImage image) {
+    Set<Map<String, String>> asked = creations.get(name);
+    Map<String, String> settings = image.config(ConfigResource.topic(name));
+    Checks.require(
+        asked == null || asked.contains(settings),
+        () ->
+            "topic %s is created with the settings %s instead of one of %s"
+                .formatted(name, settings, asked));
   }
 
   /// The audits believe the settings in the metadata, so a wrong one would excuse what it deletes.

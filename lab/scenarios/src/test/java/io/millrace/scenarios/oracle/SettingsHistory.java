@@ -35,6 +35,8 @@ public final class SettingsHistory {
     untilNanos.replace(current, nanos);
     untilNanos.put(settings, Entry.NEVER);
     current = settings;
+    // A value that has had its effect does not excuse its return after a later change.
+    asked.removeAll(settings.entrySet());
   }
 
   /// Checks that a restore has brought a state from the restored time or later. It may add the old

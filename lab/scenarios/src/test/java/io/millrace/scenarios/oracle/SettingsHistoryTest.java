@@ -27,6 +27,18 @@ final class SettingsHistoryTest {
   }
 
   @Test
+  void aValueThatWasReplacedDoesNotReturn() {
+    SettingsHistory history = new SettingsHistory();
+    for (String value : List.of("1", "2")) {
+      history.noteAsked("a", value);
+      history.note(Map.of("a", value), 0);
+    }
+
+    assertThatThrownBy(() -> history.checkKept("t", Map.of("a", "2"), Map.of("a", "1")))
+        .hasMessageContaining("but had {a=2}");
+  }
+
+  @Test
   void aRestoreHasAllSettingsOfAStateThatIsNewEnough() {
     SettingsHistory history = new SettingsHistory();
     history.note(Map.of("a", "1", "b", "1"), 10);

@@ -7,7 +7,9 @@ import io.millrace.client.admin.SettingsOf;
 import io.millrace.client.cluster.TopicView;
 import io.millrace.client.error.ClientException;
 import io.millrace.client.internal.access.Machinery;
+import io.millrace.metadata.Topic;
 import io.millrace.protocol.TopicPartition;
+import io.millrace.protocol.Uuid;
 import io.millrace.protocol.message.ErrorCode;
 import io.millrace.scenarios.oracle.Checks;
 import io.millrace.scenarios.oracle.TopicKind;
@@ -193,11 +195,21 @@ final class TopicsFeature implements Feature {
       topic.wasAskedToPurge |= purges;
     }
     world.note((purges ? "purge " : "delete ") + name);
+    long beganNanos = world.nanos();
+    Optional<Uuid> live = world.image().topic(name).map(Topic::id);
     if (purges) {
       client.admin().topics().purge(name);
     } else {
       client.admin().topics().delete(name);
     }
+    live.ifPresent(id -> checkEffect("deletion", world.ledger().topic(id), false, beganNanos));
+  }
+
+  /// An earlier command that has timed out may have reversed the effect already.
+  private void checkEffect(String command, TopicLedger topic, boolean shouldLive, long beganNanos) {
+    Checks.require(
+        world.image().topic(topic.id).isPresent() == shouldLive || topic.bornNanos > beganNanos,
+        () -> "the %s of topic %s was acknowledged, but had no effect".formatted(command, topic));
   }
 
   private void grow(Client client, String name) {
@@ -223,7 +235,9 @@ final class TopicsFeature implements Feature {
     String name = keepsName ? topic.name() : topic.name() + "-" + ++renames;
     world.note("undelete " + topic.name() + " as " + name);
     world.ledger().topic(topic.id()).mayBeUndeleted = true;
+    long beganNanos = world.nanos();
     client.admin().topics().undelete(topic, name);
+    checkEffect("undelete", world.ledger().topic(topic.id()), true, beganNanos);
     world.count(keepsName ? "undeleted" : "renamed");
   }
 

@@ -171,19 +171,24 @@ final class World {
     features.forEach(each -> each.configureTopic(topic, settings));
     note("create " + topic + " " + settings);
     try {
-      client
-          .admin()
-          .topics()
-          .create(new NewTopic(topic, choices.between(1, 2), site().shape().replicas(), settings));
+      create(client, topic, choices.between(1, 2), settings);
     } catch (ClientException.Refused e) {
       // The cluster's default may be a policy that the features' settings do not allow.
       if (e.code() == ErrorCode.INVALID_CONFIG) {
         settings.put("cleanup.policy", "delete");
-        client.admin().topics().create(new NewTopic(topic, 1, site().shape().replicas(), settings));
+        create(client, topic, 1, settings);
       } else if (e.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
         throw e;
       }
     }
+  }
+
+  void create(Client client, String topic, int partitions, Map<String, String> settings) {
+    ledger.noteAskedToCreate(topic, settings);
+    client
+        .admin()
+        .topics()
+        .create(new NewTopic(topic, partitions, site().shape().replicas(), settings));
   }
 
   private static Map<String, String> settingsOf(TopicKind kind, Dice dice) {
