@@ -110,6 +110,18 @@ final class ExcusesTest {
                   "the mirror has kept it",
                   (history, hasBug) -> {
                     history.set("cleanup.policy", "compact");
+                    history.set("delete.retention.ms", "500");
+                    history.write("-a", "d");
+                    MirrorAudit audit = new MirrorAudit();
+                    audit.noteFetched(history.topic.id, 0, 3, history.at(3).id);
+                    audit.noteAsked(history.topic.id, 0, hasBug ? 4 : 3);
+                    audit.check(history.without(0, 3), history.recordsWithout(3));
+                  }),
+              new Case(
+                  "mirror",
+                  "the mirror has kept it",
+                  (history, hasBug) -> {
+                    history.set("cleanup.policy", "compact");
                     history.set("delete.retention.ms", hasBug ? "86400000" : "500");
                     history.write("-a", "d");
                     new MirrorAudit().check(history.without(0, 3), history.recordsWithout(3));
@@ -124,7 +136,7 @@ final class ExcusesTest {
                     history.set("delete.retention.ms", "500");
                     history.write("-a", "d");
                     MirrorAudit audit = new MirrorAudit();
-                    audit.noteFetched(history.at(3).id);
+                    audit.noteFetched(history.topic.id, 0, 3, history.at(3).id);
                     audit.check(history.without(0), history.recordsWithout(hasBug ? 3 : 0, 3));
                   }),
               new Case(

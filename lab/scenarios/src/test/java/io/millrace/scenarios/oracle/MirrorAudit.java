@@ -4,7 +4,8 @@ import io.millrace.broker.fixture.ClientWire.Tap;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.mirror.copy.HaltException;
 import io.millrace.protocol.RecordData;
-import io.millrace.protocol.message.ApiKey;
+import io.millrace.protocol.Uuid;
+import io.millrace.protocol.message.FetchRequest;
 import io.millrace.protocol.message.FetchResponse;
 import io.millrace.protocol.record.BatchCursor;
 import io.millrace.protocol.record.DecompressionLimit;
@@ -16,8 +17,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,30 +37,41 @@ public final class MirrorAudit {
   /// The copy follows a change of settings some seconds late, so it may lack more than its source.
   private final Map<Entry, Excuse> removed = new HashMap<>();
 
-  /// The ids of the tombstones that the source has sent to the mirror.
-  private final Set<Integer> fetched = new HashSet<>();
+  /// The ids of the tombstones that the source has sent to the mirror, by their offsets.
+  private final Map<Source, NavigableMap<Long, Integer>> fetched = new HashMap<>();
+
+  private record Source(Uuid topicId, int partition) {}
 
   /// Reads the responses that the mirror gets from its source.
   public Tap tap() {
     return exchange -> {
-      if (exchange.api() == ApiKey.FETCH) {
+      if (exchange.request() instanceof FetchRequest request) {
+        for (var topic : request.topics()) {
+          topic
+              .partitions()
+              .forEach(each -> noteAsked(topic.topicId(), each.partition(), each.fetchOffset()));
+        }
         exchange.onAnswer(
             FetchResponse.class,
             response ->
                 response
                     .responses()
-                    .forEach(topic -> topic.partitions().forEach(this::noteTombstones)));
+                    .forEach(
+                        topic ->
+                            topic
+                                .partitions()
+                                .forEach(each -> noteTombstones(topic.topicId(), each))));
       }
     };
   }
 
-  private void noteTombstones(FetchResponse.PartitionData data) {
+  private void noteTombstones(Uuid topicId, FetchResponse.PartitionData data) {
     if (data.records() instanceof RecordData.Buffer(ByteBuffer bytes)) {
       for (BatchCursor batch = RecordBatches.over(bytes); batch.next(); ) {
         try (RecordCursor record = batch.records(DecompressionLimit.UNLIMITED)) {
           while (record.next()) {
             if (!record.hasValue() && Entry.hasId(record)) {
-              noteFetched(Entry.idOf(record));
+              noteFetched(topicId, data.partitionIndex(), record.offset(), Entry.idOf(record));
             }
           }
         } catch (InvalidBatchException _) {
@@ -68,8 +82,18 @@ public final class MirrorAudit {
     }
   }
 
-  void noteFetched(int tombstoneId) {
-    fetched.add(tombstoneId);
+  void noteFetched(Uuid topicId, int partition, long offset, int tombstoneId) {
+    fetchedFrom(topicId, partition).put(offset, tombstoneId);
+  }
+
+  /// A mirror that asks for an offset again has not kept it. For example, it only compares the
+  /// first response after an outage with its own log.
+  void noteAsked(Uuid topicId, int partition, long offset) {
+    fetchedFrom(topicId, partition).tailMap(offset).clear();
+  }
+
+  private NavigableMap<Long, Integer> fetchedFrom(Uuid topicId, int partition) {
+    return fetched.computeIfAbsent(new Source(topicId, partition), _ -> new TreeMap<>());
   }
 
   /// Checks a copy that has halted, before its operator cuts it. The history of its topic must have
@@ -213,7 +237,7 @@ public final class MirrorAudit {
   private Optional<Excuse> missed(TopicAudit source, Entry tombstone) {
     return source
         .removal(tombstone)
-        .filter(_ -> !fetched.contains(tombstone.id))
+        .filter(_ -> fetched.values().stream().noneMatch(ids -> ids.containsValue(tombstone.id)))
         .map(_ -> Excuse.MISSED_TOMBSTONE);
   }
 }
