@@ -59,6 +59,7 @@ final class DeployTest {
       String output = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       System.out.println(output);
       assertThat(run.waitFor()).as(output).isZero();
+      assertThat(output).as("unittest must find a test in " + tests).doesNotContain("Ran 0 tests");
       // Python's unittest exits with 0 if it has skipped tests for lack of a program.
       assumeThat(output).doesNotContain("(skipped=");
     } finally {

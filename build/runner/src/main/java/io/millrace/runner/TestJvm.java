@@ -122,7 +122,7 @@ public final class TestJvm implements TestExecutionListener {
       }
       case ABORTED -> {
         Throwable reason = result.getThrowable().orElseGet(Throwable::new);
-        if (hidesAssertion(reason, Collections.newSetFromMap(new IdentityHashMap<>()))) {
+        if (hidesFailure(reason, Collections.newSetFromMap(new IdentityHashMap<>()))) {
           fail(millis, name(test), stackTrace(reason));
         } else {
           executionSkipped(test, Objects.requireNonNullElse(reason.getMessage(), ""));
@@ -170,14 +170,10 @@ public final class TestJvm implements TestExecutionListener {
   }
 
   /// The cause of an abort does not count: AssertJ puts the unmet assumption there.
-  private static boolean hidesAssertion(Throwable abort, Set<Throwable> seen) {
+  private static boolean hidesFailure(Throwable abort, Set<Throwable> seen) {
     return seen.add(abort)
         && Stream.of(abort.getSuppressed())
-            .anyMatch(
-                each ->
-                    each instanceof TestAbortedException
-                        ? hidesAssertion(each, seen)
-                        : hasAssertion(each, seen));
+            .anyMatch(each -> !(each instanceof TestAbortedException) || hidesFailure(each, seen));
   }
 
   /// @param seen needed because causes can form a cycle

@@ -107,6 +107,7 @@ final class RunnerTest {
         "@Test void starts() throws Exception { Thread.ofVirtual().name('other').start(() -> { var e = new IllegalStateException(); e.addSuppressed(new AssertionError('no luck')); throw e; }).join(); }"
             + " @TestFactory java.util.List<DynamicTest> none() { return java.util.List.of(); }"
             + " @Test void aborts() throws Exception { try (AutoCloseable c = () -> Assertions.fail()) { Assumptions.abort(); } }"
+            + " @Test void breaks() throws Exception { try (AutoCloseable c = () -> { throw new IllegalStateException(); }) { Assumptions.abort(); } }"
             + " void unmet() { throw new org.opentest4j.TestAbortedException('unmet', new AssertionError()); }"
             + " @Test void assumes() throws Exception { try (AutoCloseable c = this::unmet) { unmet(); } }"
             + " @TestFactory DynamicTest one() { return DynamicTest.dynamicTest('made', () -> {}); }");
@@ -116,7 +117,8 @@ final class RunnerTest {
             "OneTest#none",
             "It has made no tests",
             "OneTest#aborts",
-            "6 tests, 3 failed and 1 skipped");
+            "OneTest#breaks",
+            "7 tests, 4 failed and 1 skipped");
   }
 
   @Test

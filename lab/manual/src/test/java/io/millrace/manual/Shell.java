@@ -26,11 +26,14 @@ final class Shell implements AutoCloseable {
   }
 
   Job start(String command, String input) throws IOException {
-    // `set -e` overlooks a failure before `&&`, hence the test of the exit code.
+    // `set -e` overlooks a failure before `&&`, hence the test of the exit code. The traps find one
+    // in `echo "$(command)"`.
     String script =
         """
         source %1$s
-        set -aeo pipefail
+        set -aeEo pipefail
+        trap 'exit 1' USR1
+        trap '((BASH_SUBSHELL == 0)) || kill -USR1 $$' ERR
         %2$s
         (exit $?)
         { export -p; printf 'cd %%q' "$PWD"; } >%1$s

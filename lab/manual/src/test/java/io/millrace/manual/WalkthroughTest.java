@@ -40,7 +40,15 @@ final class WalkthroughTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"false", "false | cat", "false && true", "false; true", "(false; true)"})
+  @ValueSource(
+      strings = {
+        "false",
+        "false | cat",
+        "false && true",
+        "false; true",
+        "(false; true)",
+        "echo $(false)"
+      })
   void aFailingCommandIsFound(String command) {
     assertFails(page("```sh\ntrue\n" + command + "\n```"), "page.md:3: " + command, "exit code 1");
   }
