@@ -202,7 +202,10 @@ final class TopicsFeature implements Feature {
     } else {
       client.admin().topics().delete(name);
     }
-    live.ifPresent(id -> checkEffect("deletion", world.ledger().topic(id), false, beganNanos));
+    // A broker that is behind may have named an earlier topic of that name to the client.
+    if (world.ledger().named(name).size() == 1) {
+      live.ifPresent(id -> checkEffect("deletion", world.ledger().topic(id), false, beganNanos));
+    }
   }
 
   /// An earlier command that has timed out may have reversed the effect already.
