@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -369,6 +370,23 @@ public final class TopicLedger {
             each ->
                 each.dueNanos != Entry.NEVER
                     && each.offset > last.getOrDefault(TopicAudit.slot(each), Long.MAX_VALUE));
+  }
+
+  /// Whether these records lack an expired one behind the first of its partition, in a topic that
+  /// may be compacted.
+  public boolean hasExpiredGap(List<StoredRecord<String, String>> records, long latestMs) {
+    Map<Integer, NavigableSet<Long>> offsets = new HashMap<>();
+    records.forEach(
+        each -> offsets.computeIfAbsent(each.partition(), _ -> new TreeSet<>()).add(each.offset()));
+    return mayCompact
+        && offsets.entrySet().stream()
+            .anyMatch(
+                read ->
+                    due(read.getKey(), read.getValue().first(), Long.MAX_VALUE).stream()
+                        .anyMatch(
+                            each ->
+                                !read.getValue().contains(each.offset)
+                                    && latestMs - each.timestampMs > retentionMs));
   }
 
   /// The records in a range of offsets that the cluster has acknowledged or shown.

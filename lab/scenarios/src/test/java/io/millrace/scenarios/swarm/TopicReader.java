@@ -8,6 +8,7 @@ import io.millrace.client.internal.access.Machinery;
 import io.millrace.client.record.StoredRecord;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.scenarios.oracle.TopicAudit;
+import io.millrace.scenarios.oracle.TopicLedger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +40,12 @@ final class TopicReader {
     }
     Map<TopicPartition, Long> starts = client.offsets().start(partitions);
     List<StoredRecord<String, String>> records = records(client, name);
-    // Between two fetches, compaction may remove a key that the first has returned. A key that has
-    // really come back is also there the second time.
-    if (world.ledger().topic(view.id()).hasOutdatedKey(records)
+    // Between two fetches, compaction may remove a key or expired records that the first has
+    // returned. A key that has
+    // really come back, or a real gap, is also there the second time.
+    TopicLedger topic = world.ledger().topic(view.id());
+    long aheadMs = world.site().aheadMs() + 1_000;
+    if ((topic.hasOutdatedKey(records) || topic.hasExpiredGap(records, world.wallMs() + aheadMs))
         && records(client, name).size() != records.size()) {
       throw new ClientException.TimedOut(
           "compaction has overtaken the reader of " + name, false, null);
@@ -50,7 +54,6 @@ final class TopicReader {
       throw new ClientException.TimedOut(
           "retention has overtaken the reader of " + name, false, null);
     }
-    long aheadMs = world.site().aheadMs() + 1_000;
     return new TopicAudit.Contents(
         view.id(),
         records,
