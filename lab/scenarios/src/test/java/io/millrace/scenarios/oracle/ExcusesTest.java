@@ -109,11 +109,7 @@ final class ExcusesTest {
                   "mirror",
                   "the mirror has kept it",
                   (history, hasBug) -> {
-                    history.set("cleanup.policy", "compact");
-                    history.set("delete.retention.ms", "500");
-                    history.write("-a", "d");
-                    MirrorAudit audit = new MirrorAudit();
-                    audit.noteFetched(history.topic.id, 0, 3, history.at(3).id);
+                    MirrorAudit audit = afterFetchingATombstone(history);
                     audit.noteAsked(history.topic.id, 0, hasBug ? 4 : 3);
                     audit.check(history.without(0, 3), history.recordsWithout(3));
                   }),
@@ -132,11 +128,7 @@ final class ExcusesTest {
                   "mirror",
                   "the mirror has kept it",
                   (history, hasBug) -> {
-                    history.set("cleanup.policy", "compact");
-                    history.set("delete.retention.ms", "500");
-                    history.write("-a", "d");
-                    MirrorAudit audit = new MirrorAudit();
-                    audit.noteFetched(history.topic.id, 0, 3, history.at(3).id);
+                    MirrorAudit audit = afterFetchingATombstone(history);
                     audit.check(history.without(0), history.recordsWithout(hasBug ? 3 : 0, 3));
                   }),
               new Case(
@@ -875,5 +867,15 @@ final class ExcusesTest {
                 List.of(
                     "excused {topic.TRIM=2}", "{audit=3}, excused {group.TRIM=1, topic.TRIM=5}")))
         .containsIgnoringWhitespaces("TRIM {group=1, topic=7}", "LOST_SCHEMA 0");
+  }
+
+  /// The tombstone is at offset 3, and has expired.
+  private static MirrorAudit afterFetchingATombstone(SmallHistory history) {
+    history.set("cleanup.policy", "compact");
+    history.set("delete.retention.ms", "500");
+    history.write("-a", "d");
+    MirrorAudit audit = new MirrorAudit();
+    audit.noteFetched(history.topic.id, 0, 3, history.at(3).id);
+    return audit;
   }
 }

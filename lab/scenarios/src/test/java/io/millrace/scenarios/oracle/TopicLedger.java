@@ -325,8 +325,12 @@ public final class TopicLedger {
     return partition(entry.partition).wasTiered && retention(entry, latestMs).isPresent();
   }
 
+  private boolean isPastRetention(Entry entry, long latestMs) {
+    return latestMs - entry.timestampMs > retentionMs;
+  }
+
   private Optional<Excuse> retention(Entry entry, long latestMs) {
-    if (latestMs - entry.timestampMs > retentionMs) {
+    if (isPastRetention(entry, latestMs)) {
       return Optional.of(Excuse.RETENTION_TIME);
     } else if (retentionBytes < Long.MAX_VALUE
         && later(entry).mapToLong(each -> each.bytes).sum()
@@ -375,18 +379,20 @@ public final class TopicLedger {
   /// Whether these records lack an expired one behind the first of its partition, in a topic that
   /// may be compacted.
   public boolean hasExpiredGap(List<StoredRecord<String, String>> records, long latestMs) {
+    if (!mayCompact) {
+      return false;
+    }
     Map<Integer, NavigableSet<Long>> offsets = new HashMap<>();
     records.forEach(
         each -> offsets.computeIfAbsent(each.partition(), _ -> new TreeSet<>()).add(each.offset()));
-    return mayCompact
-        && offsets.entrySet().stream()
-            .anyMatch(
-                read ->
-                    due(read.getKey(), read.getValue().first(), Long.MAX_VALUE).stream()
-                        .anyMatch(
-                            each ->
-                                !read.getValue().contains(each.offset)
-                                    && latestMs - each.timestampMs > retentionMs));
+    return offsets.entrySet().stream()
+        .anyMatch(
+            read ->
+                due(read.getKey(), read.getValue().first(), Long.MAX_VALUE).stream()
+                    .anyMatch(
+                        each ->
+                            !read.getValue().contains(each.offset)
+                                && isPastRetention(each, latestMs)));
   }
 
   /// The records in a range of offsets that the cluster has acknowledged or shown.

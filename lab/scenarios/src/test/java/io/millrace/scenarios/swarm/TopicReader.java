@@ -41,8 +41,7 @@ final class TopicReader {
     Map<TopicPartition, Long> starts = client.offsets().start(partitions);
     List<StoredRecord<String, String>> records = records(client, name);
     // Between two fetches, compaction may remove a key or expired records that the first has
-    // returned. A key that has
-    // really come back, or a real gap, is also there the second time.
+    // returned. A key that has really come back, or a real gap, is also there the second time.
     TopicLedger topic = world.ledger().topic(view.id());
     long aheadMs = world.site().aheadMs() + 1_000;
     if ((topic.hasOutdatedKey(records) || topic.hasExpiredGap(records, world.wallMs() + aheadMs))

@@ -183,7 +183,7 @@ final class World {
     }
   }
 
-  void create(Client client, String topic, int partitions, Map<String, String> settings) {
+  private void create(Client client, String topic, int partitions, Map<String, String> settings) {
     ledger.noteAskedToCreate(topic, settings);
     client
         .admin()
