@@ -219,11 +219,16 @@ final class SendingTest {
       }
 
       news.sendAsync("key", "second", (_, _) -> ended.add("second"));
-      while (client.metric(Metric.PRODUCE_REQUESTS) < 2) {
+      // The new leader's other partitions do not wait. These round trips also give a wrong order
+      // the time to show.
+      client.admin().topics().create(new NewTopic("other", 1, 2, Map.of()));
+      if (client.describe("other").partitions().getFirst().leader() != leader) {
+        assertThat(broker.moveLeader("other", 0)).isEqualTo(leader);
+      }
+      while (client.describe("other").partitions().getFirst().leader() != leader) {
         Thread.sleep(5);
       }
-      // Only gives a wrong order the time to show.
-      Thread.sleep(100);
+      assertThat(client.topic("other").send("key", "value").offset()).isZero();
       mayEnd.complete(true);
       client.flush();
       assertThat(ended).containsExactly("first", "second");

@@ -35,6 +35,9 @@ final class Batch {
   /// The buffer space that the batch uses.
   long memory;
 
+  /// How many records the partition's queue has received before this batch's first.
+  long position;
+
   /// The sequence number of the first record, once assigned.
   int sequence = NO_SEQUENCE;
 
@@ -114,6 +117,7 @@ final class Batch {
     Batch head = only(first);
     Batch tail = only(second);
     tail.memory = memory - head.memory;
+    tail.position = position + half;
     head.mayBeStored = mayBeStored;
     tail.mayBeStored = mayBeStored;
     head.sequence = sequence;
@@ -130,6 +134,7 @@ final class Batch {
     Batch result = new Batch(compression, isTransactional, size(), deadline);
     RecordBatchBuilder target = new RecordBatchBuilder(size());
     result.builder = target;
+    result.position = position;
     BatchCursor batch = RecordBatches.over(bytes);
     batch.next();
     try (RecordCursor records = batch.records(DecompressionLimit.UNLIMITED)) {

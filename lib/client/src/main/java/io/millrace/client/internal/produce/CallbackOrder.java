@@ -1,37 +1,38 @@
 package io.millrace.client.internal.produce;
 
-import io.millrace.host.Clock;
-import io.millrace.host.Deadline;
+import io.millrace.client.record.Receipt;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
-/// Keeps the callbacks of one partition in order. After a change of leader, another task reads the
-/// responses, and could overtake the first. Not thread-safe.
+/// Holds back the results of a partition's batches, so that callbacks run in the order of the
+/// records. For example, a broker may store a batch while an earlier one still needs a retry. Not
+/// thread-safe.
 final class CallbackOrder {
-  private final Completions completions;
-  private final Clock clock;
+  private record Held(long position, List<CompletableFuture<Receipt>> receipts, Runnable step) {}
 
-  /// Completes when all callbacks so far have ended.
-  private CompletableFuture<Boolean> last = CompletableFuture.completedFuture(true);
+  private final PriorityQueue<Held> held =
+      new PriorityQueue<>(1, Comparator.comparingLong(Held::position));
 
-  CallbackOrder(Completions completions, Clock clock) {
-    this.completions = completions;
-    this.clock = clock;
+  /// @param position the [Batch#position] of the records
+  /// @param step completes `receipts`
+  void add(long position, List<CompletableFuture<Receipt>> receipts, Runnable step) {
+    held.add(new Held(position, receipts, step));
   }
 
-  /// Returns a step that waits for the earlier callbacks and then runs these. The caller must run
-  /// it, because later ones wait for it.
-  Runnable afterEarlier(List<Runnable> callbacks) {
-    CompletableFuture<Boolean> earlier = last;
-    CompletableFuture<Boolean> own = new CompletableFuture<>();
-    last = own;
-    return () -> {
-      try {
-        completions.await(earlier, clock, Deadline.NEVER);
-        callbacks.forEach(Runnable::run);
-      } finally {
-        own.complete(true);
-      }
-    };
+  /// Removes the steps of the records before a position, and returns them in order.
+  List<Runnable> takeBefore(long position) {
+    List<Runnable> steps = new ArrayList<>();
+    while (!held.isEmpty() && held.element().position < position) {
+      steps.add(held.remove().step);
+    }
+    return steps;
+  }
+
+  void addUnfinished(Collection<CompletableFuture<Receipt>> receipts) {
+    held.forEach(each -> receipts.addAll(each.receipts));
   }
 }

@@ -77,6 +77,13 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private long sendCount;
 
+  @GuardedBy("lock")
+  private long recordCount;
+
+  /// The number of tasks that are running the callbacks of returned batches.
+  @GuardedBy("lock")
+  private int completingTasks;
+
   /// The failed batches and their outcomes.
   @GuardedBy("lock")
   private final List<Returned> returned = new ArrayList<>();
@@ -104,7 +111,7 @@ final class PartitionQueue {
   private @Nullable ClientException closeReason;
 
   @GuardedBy("lock")
-  private final CallbackOrder callbackOrder;
+  private final CallbackOrder callbackOrder = new CallbackOrder();
 
   private final Clock clock;
 
@@ -133,7 +140,6 @@ final class PartitionQueue {
     this.identity = identity;
     this.memory = memory;
     this.completions = completions;
-    this.callbackOrder = new CallbackOrder(completions, clock);
     this.clock = clock;
     this.sequences = new SequenceNumbers(clock);
     this.batchBytes = settings.batchBytes();
@@ -204,8 +210,10 @@ final class PartitionQueue {
               identity.transactionalId() != null,
               Math.max(record.size(), lastBatchBytes),
               clock.deadlineIn(settings.deliveryTimeout()));
+      last.position = recordCount;
       queued.addLast(last);
     }
+    recordCount++;
     last.add(record, receipt);
     if (state == State.IDLE && returned.isEmpty()) {
       state = State.SCHEDULED;
@@ -273,12 +281,13 @@ final class PartitionQueue {
     }
   }
 
-  /// Whether another batch may be sent while others are in flight. Two different leaders would not
-  /// preserve the order.
+  /// Whether another batch may be sent now. Two different leaders would not preserve the order of
+  /// the records, nor two senders that of their callbacks.
   @GuardedBy("lock")
   private boolean canPipeline(Object sender) {
-    return inFlight.isEmpty()
-        || (Objects.equals(inFlightSender, sender) && sequences.allowsPipelining());
+    return Objects.equals(inFlightSender, sender)
+        ? inFlight.isEmpty() || sequences.allowsPipelining()
+        : inFlight.isEmpty() && completingTasks == 0;
   }
 
   /// Whether batches remain for this sender after its last [#take].
@@ -376,27 +385,38 @@ final class PartitionQueue {
     Next[] next = {Next.NOTHING};
     completions.of(
         () -> {
-          List<Runnable> news = new ArrayList<>();
-          next[0] = returned(batch, outcome, isLate, news);
-          return news;
+          lock.lock();
+          try {
+            completingTasks++;
+            next[0] = noteOutcome(batch, outcome, isLate);
+            return callbackOrder.takeBefore(oldestUndecided());
+          } finally {
+            lock.unlock();
+          }
         });
-    return next[0];
+    return endCallbacks(next[0]);
   }
 
-  private Next returned(Batch batch, Outcome outcome, boolean isLate, List<Runnable> ordered) {
-    List<Runnable> news = new ArrayList<>();
+  @GuardedBy("lock")
+  private Next noteOutcome(Batch batch, Outcome outcome, boolean isLate) {
+    inFlight.remove(batch);
+    if (outcome.isStored()) {
+      sequences.noteStored();
+      finish(batch, () -> batch.complete(partition, outcome.baseOffset()));
+    } else {
+      returned.add(new Returned(batch, outcome));
+    }
+    return inFlight.isEmpty() ? settle(isLate) : Next.NOTHING;
+  }
+
+  /// Schedules the queue again if a new leader's sender was turned away during the callbacks.
+  private Next endCallbacks(Next next) {
     lock.lock();
     try {
-      inFlight.remove(batch);
-      if (outcome.isStored()) {
-        sequences.noteStored();
-        news.add(() -> finish(batch, () -> batch.complete(partition, outcome.baseOffset())));
-      } else {
-        returned.add(new Returned(batch, outcome));
-      }
-      Next next = inFlight.isEmpty() ? settle(isLate, news) : Next.NOTHING;
-      if (!news.isEmpty()) {
-        ordered.add(callbackOrder.afterEarlier(news));
+      completingTasks--;
+      if (state == State.IDLE && inFlight.isEmpty() && !queued.isEmpty()) {
+        state = State.SCHEDULED;
+        return Next.PLACE;
       }
       return next;
     } finally {
@@ -404,10 +424,23 @@ final class PartitionQueue {
     }
   }
 
+  /// Returns the position of the first record whose result is not final.
+  @GuardedBy("lock")
+  private long oldestUndecided() {
+    long oldest = queued.isEmpty() ? recordCount : queued.element().position;
+    for (Batch batch : inFlight) {
+      oldest = Math.min(oldest, batch.position);
+    }
+    for (Returned each : returned) {
+      oldest = Math.min(oldest, each.batch.position);
+    }
+    return oldest;
+  }
+
   /// Once no batch is in flight, decides which failed batches are retried and which fail
   /// permanently.
   @GuardedBy("lock")
-  private Next settle(boolean isLate, List<Runnable> news) {
+  private Next settle(boolean isLate) {
     boolean hasFailed = !returned.isEmpty();
     List<Batch> again = new ArrayList<>();
     // A batch whose socket write failed returns before the responses to earlier requests.
@@ -426,28 +459,27 @@ final class PartitionQueue {
       boolean followsRepeated =
           outcome.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && !again.isEmpty();
       if (closeReason != null) {
-        fail(batch, closeReason, news);
+        fail(batch, closeReason);
       } else if (outcome.isOutOfOrder()
           && batch.mayBeStored
           && again.isEmpty()
           && identity.transactionalId() == null) {
-        fail(
-            batch, undecided("no longer knows its sequence number (" + outcome.code() + ")"), news);
+        fail(batch, undecided("no longer knows its sequence number (" + outcome.code() + ")"));
       } else if (outcome.isTooLarge() && batch.count() > 1) {
         // At least half of the rejected size, or one large record would make all batches small.
         batchBytes = Math.max(1, Math.min(batchBytes, batch.size() / 2));
         again.addAll(batch.halves());
       } else if (isPartlyBad(batch, outcome) && batch.mayBeStored && !hasGap) {
         // Brokers validate before they deduplicate, and the rules may have changed in between.
-        fail(batch, undecided("refuses the repeated batch: " + outcome.describe()), news);
+        fail(batch, undecided("refuses the repeated batch: " + outcome.describe()));
       } else if (isPartlyBad(batch, outcome)) {
-        again.add(withoutBad(batch, outcome, news));
+        again.add(withoutBad(batch, outcome));
       } else if (outcome.canBeRetried() && !isLate && identity.transactionalId() == null) {
         again.add(batch);
       } else if ((outcome.code().isRetriable() || followsRepeated) && !isLate) {
         again.add(batch);
       } else {
-        fail(batch, reason(batch, outcome), news);
+        fail(batch, reason(batch, outcome));
       }
     }
     returned.clear();
@@ -482,7 +514,7 @@ final class PartitionQueue {
 
   /// Fails the invalid records and returns a batch with the others.
   @GuardedBy("lock")
-  private Batch withoutBad(Batch batch, Outcome outcome, List<Runnable> news) {
+  private Batch withoutBad(Batch batch, Outcome outcome) {
     needsNewEpoch = true;
     hasGap = true;
     Set<Integer> good = new HashSet<>(IntStream.range(0, batch.count()).boxed().toList());
@@ -492,7 +524,11 @@ final class PartitionQueue {
         outcome.badRecords().stream().map(batch::receipt).toList();
     Batch rest = batch.only(good);
     long freed = batch.memory - rest.memory;
-    news.add(
+    // The invalid records complete first, because the others need another attempt.
+    rest.position += bad.size();
+    callbackOrder.add(
+        batch.position,
+        bad,
         () -> {
           memory.release(freed);
           bad.forEach(receipt -> receipt.completeExceptionally(reason));
@@ -514,7 +550,7 @@ final class PartitionQueue {
   }
 
   @GuardedBy("lock")
-  private void fail(Batch batch, ClientException reason, List<Runnable> news) {
+  private void fail(Batch batch, ClientException reason) {
     needsNewEpoch |= batch.sequence != Batch.NO_SEQUENCE;
     hasGap |= batch.sequence != Batch.NO_SEQUENCE && !batch.mayBeStored;
     // A refusal promises that the record is not stored. A deleted topic may be undeleted with it.
@@ -526,12 +562,18 @@ final class PartitionQueue {
     ClientException told =
         identity.failed(
             isUndecided ? undecided("refuses the repeated batch: " + reason.getMessage()) : reason);
-    news.add(() -> finish(batch, () -> batch.fail(told)));
+    finish(batch, () -> batch.fail(told));
   }
 
+  @GuardedBy("lock")
   private void finish(Batch batch, Runnable announcement) {
-    memory.release(batch.memory);
-    announcement.run();
+    callbackOrder.add(
+        batch.position,
+        batch.receipts(),
+        () -> {
+          memory.release(batch.memory);
+          announcement.run();
+        });
   }
 
   /// Fails the batches whose delivery timeout has expired.
@@ -540,11 +582,12 @@ final class PartitionQueue {
   }
 
   private List<Runnable> takeLate() {
-    List<Runnable> news = new ArrayList<>();
     lock.lock();
     try {
+      long end = 0;
       while (!queued.isEmpty() && clock.isPast(queued.element().deadline)) {
         Batch late = queued.removeFirst();
+        end = late.position + 1;
         String why =
             late.mayBeStored
                 ? "an attempt to send it got no response"
@@ -556,10 +599,10 @@ final class PartitionQueue {
             new ClientException.TimedOut(
                 "a record for " + partition + " was not acknowledged in time: " + why,
                 late.mayBeStored,
-                null),
-            news);
+                null));
       }
-      return news;
+      // A timeout does not wait for batches in flight, because a callback may block their task.
+      return callbackOrder.takeBefore(Math.max(end, oldestUndecided()));
     } finally {
       lock.unlock();
     }
@@ -579,24 +622,23 @@ final class PartitionQueue {
   }
 
   private List<Runnable> takeAll(Supplier<@Nullable ClientException> verdict) {
-    List<Runnable> news = new ArrayList<>();
     lock.lock();
     try {
       ClientException reason = verdict.get();
       if (reason == null) {
-        return news;
+        return List.of();
       }
       for (Returned each : returned) {
         each.batch.mayBeStored |= each.outcome.isUnknown();
-        fail(each.batch, reason, news);
+        fail(each.batch, reason);
       }
-      queued.forEach(batch -> fail(batch, reason, news));
+      queued.forEach(batch -> fail(batch, reason));
       returned.clear();
       queued.clear();
       if (state == State.PARKED) {
         state = State.IDLE;
       }
-      return news;
+      return callbackOrder.takeBefore(recordCount);
     } finally {
       lock.unlock();
     }
@@ -631,6 +673,7 @@ final class PartitionQueue {
       queued.forEach(batch -> receipts.addAll(batch.receipts()));
       inFlight.forEach(batch -> receipts.addAll(batch.receipts()));
       returned.forEach(each -> receipts.addAll(each.batch.receipts()));
+      callbackOrder.addUnfinished(receipts);
     } finally {
       lock.unlock();
     }

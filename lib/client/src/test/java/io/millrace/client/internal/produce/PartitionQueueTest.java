@@ -201,6 +201,75 @@ final class PartitionQueueTest {
     assertThat(queue.backlog()).isZero();
   }
 
+  private static List<Batch> noteEnds(List<Batch> batches) {
+    List<Batch> ended = new ArrayList<>();
+    for (Batch batch : batches) {
+      var _ = batch.receipt(0).whenComplete((_, _) -> ended.add(batch));
+    }
+    return ended;
+  }
+
+  @Test
+  void aStoredBatchCompletesAfterAnEarlierOneThatFails() {
+    List<Batch> sent = repeatTwo();
+    List<Batch> ended = noteEnds(sent);
+    queue.returned(sent.getFirst(), refused(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER), false);
+    queue.returned(sent.getLast(), Outcome.stored(2), false);
+    assertThat(ended).isEqualTo(sent);
+  }
+
+  private enum End {
+    STORED,
+    REFUSED,
+    EXPIRED,
+    CLOSED
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aStoredBatchCompletesAfterAnEarlierOneThatIsRetried(End end) {
+    List<Batch> sent = sendTwo(queue);
+    List<Batch> ended = noteEnds(sent);
+    queue.returned(sent.getFirst(), refused(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND), false);
+    queue.returned(sent.getLast(), Outcome.stored(2), false);
+    List<CompletableFuture<Receipt>> toFlush = new ArrayList<>();
+    queue.addUnfinished(toFlush);
+    assertThat(toFlush).hasSize(2).noneMatch(CompletableFuture::isDone);
+
+    queue.resume();
+    switch (end) {
+      case STORED -> queue.returned(next(queue).batch(), Outcome.stored(1), false);
+      case REFUSED -> queue.returned(next(queue).batch(), refused(ErrorCode.INVALID_RECORD), false);
+      case EXPIRED -> {
+        clock.sleep(Duration.ofMinutes(3));
+        queue.expire();
+      }
+      case CLOSED -> queue.abandon(new ClientException.Closed("the client was closed"));
+    }
+    assertThat(ended).isEqualTo(sent);
+    assertThat(sent.getLast().receipt(0).resultNow().offset()).isEqualTo(2);
+  }
+
+  @Test
+  void aNewLeaderGetsNoBatchUntilTheCallbacksHaveEnded() {
+    Object newLeader = new Object();
+    CompletableFuture<Receipt> first = new CompletableFuture<>();
+    CompletableFuture<Boolean> wasTurnedAway =
+        first.thenApply(
+            _ -> {
+              queue.append(RECORD, new CompletableFuture<>());
+              queue.moveTo(newLeader);
+              return queue.take(newLeader) == null;
+            });
+    queue.moveTo(this);
+    queue.append(RECORD, first);
+
+    assertThat(queue.returned(next(queue).batch(), Outcome.stored(0), false))
+        .isEqualTo(PartitionQueue.Next.PLACE);
+    assertThat(wasTurnedAway).isCompletedWithValue(true);
+    assertThat(queue.take(newLeader)).isNotNull();
+  }
+
   @Test
   void aBatchThatIsOutOfOrderAtItsFirstAttemptIsSentAgain() {
     List<Batch> sent = sendTwo(queue);
