@@ -25,9 +25,6 @@ final class AddVoter extends AdminCommand {
   /// Together about four minutes.
   private static final int MAX_ATTEMPTS = 30;
 
-  /// The leader derives its timestamps from two clocks, so they vary a little without a response.
-  private static final long TIMESTAMP_TOLERANCE_MS = 400;
-
   @SuppressWarnings("NullAway.Init") // required
   @Option(
       names = "--voter",
@@ -127,7 +124,7 @@ final class AddVoter extends AdminCommand {
         beforeMs = Math.max(state.lastFetchTimestamp(), state.lastCaughtUpTimestamp());
       }
       if (log.leaderId() == id
-          || state.lastCaughtUpTimestamp() > beforeMs + TIMESTAMP_TOLERANCE_MS) {
+          || state.lastCaughtUpTimestamp() > beforeMs + RemainingVoters.TIMESTAMP_TOLERANCE_MS) {
         return;
       }
       Retries.pause();

@@ -213,32 +213,12 @@ final class Remove extends AdminCommand {
     }
     retries.run(
         () -> {
-          requireMajorityWithout(node, quorum(client));
+          RemainingVoters.requireMajorityWithout(node, () -> quorum(client), Retries::pause);
           var _ = client.removeVoter(node);
         });
     out.println(RemoveVoter.outcome(client, node, RemoveVoter.voters(quorum)));
     out.flush();
     return true;
-  }
-
-  /// The leader checks this too. But it waits for the majority, and would still take the vote after
-  /// this command was interrupted and the drain cancelled.
-  static void requireMajorityWithout(int node, DescribeQuorumResponse.PartitionData quorum)
-      throws IOException {
-    int others = quorum.currentVoters().size() - 1;
-    List<Integer> silent =
-        quorum.currentVoters().stream()
-            .filter(each -> VoterSilence.millis(quorum, each) >= SILENCE_MS)
-            .map(DescribeQuorumResponse.ReplicaState::replicaId)
-            .filter(id -> id != node && id != quorum.leaderId())
-            .toList();
-    if (RemoveVoter.voters(quorum).contains(node)
-        && !silent.isEmpty()
-        && others - silent.size() <= others / 2) {
-      throw new IOException(
-          "without node %d the voters have no majority: start at least one of %s first"
-              .formatted(node, silent));
-    }
   }
 
   /// Returns false for a broker that was unregistered already, while partitions still name it.

@@ -14,11 +14,11 @@ final class Retries {
   private final PrintWriter err;
 
   interface Request<T> {
-    T send() throws IOException;
+    T send() throws IOException, InterruptedException;
   }
 
   interface Order {
-    void send() throws IOException;
+    void send() throws IOException, InterruptedException;
   }
 
   Retries(PrintWriter err) {
