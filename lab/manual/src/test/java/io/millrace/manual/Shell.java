@@ -27,13 +27,14 @@ final class Shell implements AutoCloseable {
 
   Job start(String command, String input) throws IOException {
     // `set -e` overlooks a failure before `&&`, hence the test of the exit code. The traps find one
-    // in `echo "$(command)"`.
+    // in `echo "$(command)"`. Before `&&` there is no ERR trap, so each subshell gets an EXIT trap.
     String script =
         """
         source %1$s
-        set -aeEo pipefail
+        set -aeETo pipefail
         trap 'exit 1' USR1
         trap '((BASH_SUBSHELL == 0)) || kill -USR1 $$' ERR
+        trap '((BASH_SUBSHELL == 0)) || trap "((\\$? == 0)) || kill -USR1 $$" EXIT' DEBUG
         %2$s
         (exit $?)
         { export -p; printf 'cd %%q' "$PWD"; } >%1$s

@@ -47,7 +47,9 @@ final class WalkthroughTest {
         "false && true",
         "false; true",
         "(false; true)",
-        "echo $(false)"
+        "echo $(false)",
+        "echo $(false) && true",
+        "echo $(false && true)"
       })
   void aFailingCommandIsFound(String command) {
     assertFails(page("```sh\ntrue\n" + command + "\n```"), "page.md:3: " + command, "exit code 1");
