@@ -218,7 +218,7 @@ final class PartitionQueueTest {
     assertThat(ended).isEqualTo(sent);
   }
 
-  private enum End {
+  enum End {
     STORED,
     REFUSED,
     EXPIRED,
