@@ -32,6 +32,10 @@ final class CallbackOrder {
     return steps;
   }
 
+  boolean isEmpty() {
+    return held.isEmpty();
+  }
+
   void addUnfinished(Collection<CompletableFuture<Receipt>> receipts) {
     held.forEach(each -> receipts.addAll(each.receipts));
   }

@@ -80,7 +80,7 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private long recordCount;
 
-  /// The number of tasks that are running the callbacks of returned batches.
+  /// The number of tasks that are running the callbacks of returned or expired batches.
   @GuardedBy("lock")
   private int completingTasks;
 
@@ -203,7 +203,11 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private Next add(SerializedRecord record, CompletableFuture<Receipt> receipt) {
     Batch last = queued.peekLast();
-    if (last == null || !last.isOpen() || last.size() + record.size() > batchBytes) {
+    if (last == null
+        || !last.isOpen()
+        // The rest of a rejected batch is open, but later records may have been stored since.
+        || last.position + last.count() != recordCount
+        || last.size() + record.size() > batchBytes) {
       last =
           new Batch(
               settings.compression(),
@@ -409,7 +413,7 @@ final class PartitionQueue {
     return inFlight.isEmpty() ? settle(isLate) : Next.NOTHING;
   }
 
-  /// Schedules the queue again if a new leader's sender was turned away during the callbacks.
+  /// Schedules the queue again if a sender was turned away during the callbacks.
   private Next endCallbacks(Next next) {
     lock.lock();
     try {
@@ -577,13 +581,16 @@ final class PartitionQueue {
   }
 
   /// Fails the batches whose delivery timeout has expired.
-  void expire() {
+  Next expire() {
     completions.of(this::takeLate);
+    return endCallbacks(Next.NOTHING);
   }
 
   private List<Runnable> takeLate() {
     lock.lock();
     try {
+      completingTasks++;
+      boolean holdsResults = !callbackOrder.isEmpty();
       long end = 0;
       while (!queued.isEmpty() && clock.isPast(queued.element().deadline)) {
         Batch late = queued.removeFirst();
@@ -600,6 +607,10 @@ final class PartitionQueue {
                 "a record for " + partition + " was not acknowledged in time: " + why,
                 late.mayBeStored,
                 null));
+      }
+      if (end > 0 && holdsResults && inFlight.isEmpty()) {
+        // This task now completes stored batches, and no sender may overtake it.
+        inFlightSender = null;
       }
       // A timeout does not wait for batches in flight, because a callback may block their task.
       return callbackOrder.takeBefore(Math.max(end, oldestUndecided()));

@@ -389,7 +389,7 @@ public final class Producer implements Closeable {
     while (!stop.await(EXPIRY_CHECK)) {
       for (TopicQueue topic : topics.values()) {
         topic.expire(null);
-        topic.queues().forEach(PartitionQueue::expire);
+        topic.queues().forEach(queue -> next(queue, queue.expire()));
       }
     }
   }
@@ -397,15 +397,17 @@ public final class Producer implements Closeable {
   /// Waits until every record sent so far is acknowledged or has failed, and its callbacks have
   /// run.
   public void flush() {
-    if (CallbackScope.isInside() && unfinished().stream().anyMatch(each -> !each.isDone())) {
+    // One list for both steps: a callback must not wait for a record that is sent in between.
+    List<CompletableFuture<Receipt>> receipts = unfinished();
+    if (CallbackScope.isInside() && receipts.stream().anyMatch(each -> !each.isDone())) {
       CallbackScope.checkMayWait("flush");
     }
-    awaitReceipts(Deadline.NEVER);
+    await(receipts, Deadline.NEVER);
     completions.await(cluster.host().clock(), Deadline.NEVER);
   }
 
-  private void awaitReceipts(Deadline deadline) {
-    unfinished().forEach(receipt -> completions.await(receipt, cluster.host().clock(), deadline));
+  private void await(List<CompletableFuture<Receipt>> receipts, Deadline deadline) {
+    receipts.forEach(receipt -> completions.await(receipt, cluster.host().clock(), deadline));
   }
 
   private List<CompletableFuture<Receipt>> unfinished() {
@@ -430,7 +432,8 @@ public final class Producer implements Closeable {
   public void close() {
     isClosed = true;
     Clock clock = cluster.host().clock();
-    awaitReceipts(
+    await(
+        unfinished(),
         clock.deadlineIn(settings.deliveryTimeout().plus(cluster.settings().requestTimeout())));
     completions.await(clock, cluster.requestDeadline());
     hasEnded = true;

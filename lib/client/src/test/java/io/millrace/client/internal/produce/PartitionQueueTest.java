@@ -251,6 +251,54 @@ final class PartitionQueueTest {
   }
 
   @Test
+  void noBatchOvertakesAStoredOneThatATimeoutHasReleased() {
+    List<Batch> sent = sendTwo(queue);
+    queue.returned(sent.getFirst(), refused(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND), false);
+    queue.returned(sent.getLast(), Outcome.stored(2), false);
+    queue.resume();
+    CompletableFuture<Boolean> wasTurnedAway =
+        sent.getFirst()
+            .receipt(0)
+            .handle(
+                (_, _) -> {
+                  queue.append(RECORD, new CompletableFuture<>());
+                  return queue.take(this) == null;
+                });
+    clock.sleep(Duration.ofMinutes(3));
+
+    assertThat(queue.expire()).isEqualTo(PartitionQueue.Next.PLACE);
+    assertThat(wasTurnedAway).isCompletedWithValue(true);
+    assertThat(queue.take(this)).isNotNull();
+  }
+
+  @Test
+  void aNewRecordDoesNotJoinARetryThatALaterBatchHasPassed() {
+    PartitionQueue large =
+        queue(
+            1 << 20,
+            new KnownIdentity() {
+              @Override
+              public ProducerId current() {
+                return ProducerId.NONE;
+              }
+            });
+    large.moveTo(this);
+    large.append(RECORD, new CompletableFuture<>());
+    large.append(RECORD, new CompletableFuture<>());
+    PartitionQueue.Shipment first = next(large);
+    assertThat(first.batch().bytes(first.producer()).remaining()).isPositive();
+    large.append(RECORD, new CompletableFuture<>());
+    Batch second = next(large).batch();
+    large.returned(
+        first.batch(), new Outcome(ErrorCode.INVALID_RECORD, -1, null, List.of(0)), false);
+    large.returned(second, Outcome.stored(0), false);
+
+    large.append(RECORD, new CompletableFuture<>());
+
+    assertThat(large.backlog()).isEqualTo(2);
+  }
+
+  @Test
   void aNewLeaderGetsNoBatchUntilTheCallbacksHaveEnded() {
     Object newLeader = new Object();
     CompletableFuture<Receipt> first = new CompletableFuture<>();
