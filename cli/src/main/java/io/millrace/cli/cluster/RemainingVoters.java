@@ -12,6 +12,7 @@ final class RemainingVoters {
   /// The leader derives its timestamps from two clocks, so they vary a little without a response.
   static final long TIMESTAMP_TOLERANCE_MS = 400;
 
+  /// With [Retries#pause], the 5 s that the message names.
   private static final int MAX_POLLS = 10;
 
   interface Pause {
@@ -33,7 +34,7 @@ final class RemainingVoters {
       }
       if (polls == MAX_POLLS) {
         throw new IOException(
-            "without node %d the voters have no majority: start at least one of %s first"
+            "without node %d the voters have no majority: %s did not respond to the leader within 5 s. Start at least one of them"
                 .formatted(node, silent));
       }
       pause.await();

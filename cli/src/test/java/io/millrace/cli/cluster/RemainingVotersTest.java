@@ -19,7 +19,8 @@ final class RemainingVotersTest {
     assertThatCode(() -> require(3, before, thirdHasJustDied)).doesNotThrowAnyException();
     assertThatIOException()
         .isThrownBy(() -> require(2, before, thirdHasJustDied))
-        .withMessage("without node 2 the voters have no majority: start at least one of [3] first");
+        .withMessage(
+            "without node 2 the voters have no majority: [3] did not respond to the leader within 5 s. Start at least one of them");
   }
 
   @Test
