@@ -109,6 +109,7 @@ public final class ProducerReplay {
     try {
       SegmentScanner checksums = new SegmentScanner(file, size);
       SegmentScanner headers = new SegmentScanner(file, size);
+      boolean[] isInDoubt = {false};
       int stop =
           headers.scan(
               start,
@@ -117,8 +118,14 @@ public final class ProducerReplay {
               false,
               (window, at, position, bytes) -> {
                 long offset = BatchHeader.baseOffset(window, at);
-                if (offset < from || offset >= end) {
-                  return offset < end;
+                if (offset >= end) {
+                  // `end` may lie in a gap. No checksum covers an offset, so the next header or the
+                  // end of the segment has to confirm it.
+                  isInDoubt[0] = headers.expectedOffset() < end;
+                  return isInDoubt[0] && offset < segment.nextOffset(segment.end());
+                }
+                if (offset < from) {
+                  return true;
                 }
                 if (!states.isContinuedBy(window, at) && !checksums.isIntact(position, bytes)) {
                   return false;
@@ -129,7 +136,7 @@ public final class ProducerReplay {
                 }
                 return true;
               });
-      if (stop < size && headers.expectedOffset() < end) {
+      if (stop < size && (isInDoubt[0] || headers.expectedOffset() < end)) {
         throw new DamagedBatchException(segment, stop);
       }
     } finally {
