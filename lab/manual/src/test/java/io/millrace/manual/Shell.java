@@ -28,6 +28,7 @@ final class Shell implements AutoCloseable {
   Job start(String command, String input) throws IOException {
     // `set -e` overlooks a failure before `&&`, hence the test of the exit code. The traps find one
     // in `echo "$(command)"`. Before `&&` there is no ERR trap, so each subshell gets an EXIT trap.
+    // It cannot see that a failure is handled, and so also fails `x=$(false) || true`.
     String script =
         """
         source %1$s
