@@ -61,6 +61,12 @@ public final class Entry {
   /// Whether its transaction is known to be aborted.
   public boolean isAborted;
 
+  /// Whether its client has reported that it is not stored.
+  public boolean isRefused;
+
+  /// The time before which no queue may deliver it.
+  public long deliveryMs;
+
   /// Why it may be absent from now on, whatever the settings become.
   @Nullable Excuse excuse;
 

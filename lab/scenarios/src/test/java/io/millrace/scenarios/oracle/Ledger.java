@@ -220,9 +220,10 @@ public final class Ledger {
     acknowledge(entry, receipt);
   }
 
-  /// Notes the offset of a record, whose transaction may still be aborted.
+  /// Notes the offset of a record, whose transaction may still be aborted. The receipt for an old
+  /// duplicate has none.
   public void locate(Entry entry, Receipt receipt) {
-    if (isInItsTopic(entry)) {
+    if (receipt.offset() >= 0 && isInItsTopic(entry)) {
       Objects.requireNonNull(entry.topic).place(entry, receipt.partition(), receipt.offset());
     }
   }

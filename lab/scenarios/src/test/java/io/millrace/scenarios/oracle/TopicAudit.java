@@ -60,6 +60,7 @@ public final class TopicAudit {
           entry.topic == topic && entry.matches(record),
           () -> "%s is not what was sent as %s".formatted(record, entry));
       Checks.require(present.add(entry), () -> entry + " is there twice");
+      Checks.require(!entry.isRefused, () -> entry + " was refused, but is there");
       topic.place(entry, record.partition(), record.offset());
       newest.put(slot(entry), entry);
       firstOffsets.merge(record.partition(), record.offset(), Math::min);

@@ -169,6 +169,9 @@ final class QueuesFeature implements Feature {
       Entry entry = world.ledger().entry(Entry.idOf(each.record()));
       StoredRecord<String, String> record = textOf(each.record());
       audit.onDelivered(record);
+      long earlyMs = entry.deliveryMs - world.wallMs() - world.site().aheadMs();
+      // The clocks round to milliseconds.
+      Checks.require(earlyMs <= 1, () -> "%s is delivered %d ms early".formatted(entry, earlyMs));
       AcknowledgeType type =
           !mayFail || dice.percent(75)
               ? AcknowledgeType.ACCEPT

@@ -10,6 +10,7 @@ import io.millrace.client.error.ClientException;
 import io.millrace.client.record.NewRecord;
 import io.millrace.client.record.Receipt;
 import io.millrace.metadata.ConfigResource;
+import io.millrace.scenarios.oracle.Checks;
 import io.millrace.scenarios.oracle.Entry;
 import io.millrace.scenarios.oracle.Ledger;
 import io.millrace.scenarios.oracle.ReplicaStart;
@@ -20,7 +21,9 @@ import io.millrace.workloads.Calls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -86,29 +89,37 @@ final class RecordsFeature implements Feature {
 
   private NewRecord<String, String> toRecord(String topic, Entry entry) {
     boolean isScheduled = TopicKind.of(topic).orElseThrow() == TopicKind.JOBS && dice.percent(10);
-    return isScheduled
-        ? entry
-            .toRecord()
-            .withDeliveryTime(Instant.ofEpochMilli(world.wallMs() + dice.between(0, 4_000)))
-        : entry.toRecord();
+    if (!isScheduled) {
+      return entry.toRecord();
+    }
+    entry.deliveryMs = world.wallMs() + dice.between(0, 4_000);
+    return entry.toRecord().withDeliveryTime(Instant.ofEpochMilli(entry.deliveryMs));
   }
 
   private void produce(SimulatedHost host, BooleanSupplier stopped) throws InterruptedException {
+    Set<Entry> withoutResult = new LinkedHashSet<>();
     try (Client client = world.site().connect(host, world.ledger().tap(), world.lostResponses())) {
       while (!stopped.getAsBoolean()) {
         for (String topic : dice.tryPick(world.topics("")).stream().toList()) {
           for (int i = dice.between(1, 4); i > 0; i--) {
             Entry entry = newEntry(topic, new ArrayList<>());
+            withoutResult.add(entry);
             client
                 .topic(topic)
                 .sendAsync(
                     toRecord(topic, entry),
-                    (receipt, _) -> acknowledge(host, client, entry, receipt));
+                    (receipt, failure) -> {
+                      withoutResult.remove(entry);
+                      entry.isRefused = failure instanceof ClientException.Refused;
+                      acknowledge(host, client, entry, receipt);
+                    });
           }
         }
         host.clock().sleep(dice.millis(0, 100));
       }
     }
+    Checks.require(
+        withoutResult.isEmpty(), () -> "a closed client has run no callback for " + withoutResult);
   }
 
   private void acknowledge(
