@@ -80,7 +80,7 @@ final class PartitionQueue {
   @GuardedBy("lock")
   private long recordCount;
 
-  /// The number of tasks that are running the callbacks of returned or expired batches.
+  /// The number of tasks that are running the callbacks of returned batches.
   @GuardedBy("lock")
   private int completingTasks;
 
@@ -582,41 +582,49 @@ final class PartitionQueue {
 
   /// Fails the batches whose delivery timeout has expired.
   Next expire() {
-    completions.of(this::takeLate);
-    return endCallbacks(Next.NOTHING);
+    boolean[] completesHeld = {false};
+    completions.of(
+        () -> {
+          lock.lock();
+          try {
+            boolean holdsResults = !callbackOrder.isEmpty() && inFlight.isEmpty();
+            List<Runnable> steps = takeLate();
+            // No sender may overtake stored batches. After a mere timeout none waits, because a
+            // blocked callback also stops the timeouts of the later records.
+            if (holdsResults && !steps.isEmpty()) {
+              completesHeld[0] = true;
+              completingTasks++;
+              inFlightSender = null;
+            }
+            return steps;
+          } finally {
+            lock.unlock();
+          }
+        });
+    return completesHeld[0] ? endCallbacks(Next.NOTHING) : Next.NOTHING;
   }
 
+  @GuardedBy("lock")
   private List<Runnable> takeLate() {
-    lock.lock();
-    try {
-      completingTasks++;
-      boolean holdsResults = !callbackOrder.isEmpty();
-      long end = 0;
-      while (!queued.isEmpty() && clock.isPast(queued.element().deadline)) {
-        Batch late = queued.removeFirst();
-        end = late.position + 1;
-        String why =
-            late.mayBeStored
-                ? "an attempt to send it got no response"
-                : completions.isBlocked()
-                    ? "a send callback has not returned, which blocks sending"
-                    : "its leader did not accept it";
-        fail(
-            late,
-            new ClientException.TimedOut(
-                "a record for " + partition + " was not acknowledged in time: " + why,
-                late.mayBeStored,
-                null));
-      }
-      if (end > 0 && holdsResults && inFlight.isEmpty()) {
-        // This task now completes stored batches, and no sender may overtake it.
-        inFlightSender = null;
-      }
-      // A timeout does not wait for batches in flight, because a callback may block their task.
-      return callbackOrder.takeBefore(Math.max(end, oldestUndecided()));
-    } finally {
-      lock.unlock();
+    long end = 0;
+    while (!queued.isEmpty() && clock.isPast(queued.element().deadline)) {
+      Batch late = queued.removeFirst();
+      end = late.position + 1;
+      String why =
+          late.mayBeStored
+              ? "an attempt to send it got no response"
+              : completions.isBlocked()
+                  ? "a send callback has not returned, which blocks sending"
+                  : "its leader did not accept it";
+      fail(
+          late,
+          new ClientException.TimedOut(
+              "a record for " + partition + " was not acknowledged in time: " + why,
+              late.mayBeStored,
+              null));
     }
+    // A timeout does not wait for batches in flight, because a callback may block their task.
+    return callbackOrder.takeBefore(Math.max(end, oldestUndecided()));
   }
 
   /// Fails all batches that are not in flight.

@@ -272,6 +272,24 @@ final class PartitionQueueTest {
   }
 
   @Test
+  void theCallbackOfAMereTimeoutHoldsUpNoSender() {
+    CompletableFuture<Receipt> late = new CompletableFuture<>();
+    CompletableFuture<Boolean> wasSent =
+        late.handle(
+            (_, _) -> {
+              queue.append(RECORD, new CompletableFuture<>());
+              return queue.take(this) != null;
+            });
+    queue.moveTo(this);
+    queue.append(RECORD, late);
+    clock.sleep(Duration.ofMinutes(3));
+
+    queue.expire();
+
+    assertThat(wasSent).isCompletedWithValue(true);
+  }
+
+  @Test
   void aNewRecordDoesNotJoinARetryThatALaterBatchHasPassed() {
     PartitionQueue large =
         queue(
