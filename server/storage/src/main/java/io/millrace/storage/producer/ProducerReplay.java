@@ -109,7 +109,7 @@ public final class ProducerReplay {
     try {
       SegmentScanner checksums = new SegmentScanner(file, size);
       SegmentScanner headers = new SegmentScanner(file, size);
-      boolean[] isInDoubt = {false};
+      boolean[] hasPassedEnd = {false};
       int stop =
           headers.scan(
               start,
@@ -118,14 +118,18 @@ public final class ProducerReplay {
               false,
               (window, at, position, bytes) -> {
                 long offset = BatchHeader.baseOffset(window, at);
-                if (offset >= end) {
-                  // `end` may lie in a gap. No checksum covers an offset, so the next header or the
-                  // end of the segment has to confirm it.
-                  isInDoubt[0] = headers.expectedOffset() < end;
-                  return isInDoubt[0] && offset < segment.nextOffset(segment.end());
+                long next = BatchHeader.lastOffset(window, at) + 1;
+                // No checksum covers an offset, and the scan ends before the next header could
+                // show that a gap is none.
+                if (offset > headers.expectedOffset()
+                    && next >= end
+                    && (next > segment.nextOffset(segment.end())
+                        || checksums.isContradicted(position + bytes, next))) {
+                  return false;
                 }
-                if (offset < from) {
-                  return true;
+                if (offset < from || offset >= end) {
+                  hasPassedEnd[0] = offset >= end;
+                  return offset < end;
                 }
                 if (!states.isContinuedBy(window, at) && !checksums.isIntact(position, bytes)) {
                   return false;
@@ -136,7 +140,7 @@ public final class ProducerReplay {
                 }
                 return true;
               });
-      if (stop < size && (isInDoubt[0] || headers.expectedOffset() < end)) {
+      if (stop < size && !hasPassedEnd[0] && headers.expectedOffset() < end) {
         throw new DamagedBatchException(segment, stop);
       }
     } finally {

@@ -126,7 +126,7 @@ public final class SegmentScanner {
 
   /// Whether the batch at `position` contradicts the one before it, by beginning below `next`. The
   /// checksum does not cover the offset of a batch, so a batch after a gap may have a wrong one.
-  private boolean isContradicted(int position, long next) throws IOException {
+  public boolean isContradicted(int position, long next) throws IOException {
     return fill(position, BatchHeader.SIZE, HEADER_CHUNK)
         && BatchHeader.isPlausible(window, position - windowPosition, expectedOffset)
         && BatchHeader.baseOffset(window, position - windowPosition) < next;

@@ -62,13 +62,13 @@ final class ProducerReplayTest {
 
   /// The offsets are 0 to 3, but that of one batch is damaged.
   @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void aWrongOffsetIsNoGap(int index) {
+  @CsvSource({"0, 1, 2", "2, 3, 3", "3, 67, 4"})
+  void aWrongOffsetIsNoGap(int index, long wrongOffset, long end) {
     List<Long> offsets = new ArrayList<>(List.of(0L, 1L, 2L, 3L));
-    offsets.set(index, index == 2 ? 3L : 67L);
+    offsets.set(index, wrongOffset);
 
     assertThatExceptionOfType(DamagedBatchException.class)
-        .isThrownBy(() -> producersUpTo(index + 1, offsets, 4));
+        .isThrownBy(() -> producersUpTo(end, offsets, 4));
   }
 
   /// Replays one segment, whose batches have these offsets in their headers.
