@@ -67,7 +67,7 @@ public final class LogReshaping {
     this.lookUps = lookUps;
     this.purged = new PurgedOffset(home.host().disk(), path);
     this.times = new CompactionTimes(home.host().disk(), path);
-    this.startSnapshot = new StartSnapshot(home, path, guarded);
+    this.startSnapshot = new StartSnapshot(home, partition, path, guarded);
   }
 
   /// The lock to hold while replacing segments of the log, as a [SegmentSwap] does.

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,10 @@ final class LookUps {
   private final TimeLookup times;
   private final ReadGates gates;
   private final Rebuild rebuild;
+
+  /// Queues the repair of the segment with this base offset.
+  private final LongConsumer repairs;
+
   private volatile String reportedDamage = "";
 
   LookUps(Path path, LogView log, LogHome home, TopicPartition partition, Rebuild rebuild) {
@@ -51,9 +56,8 @@ final class LookUps {
     this.reader =
         new LogReader(log, home.host().clock(), home.budgets().writeBuffers(), home.gates());
     this.gates = home.gates();
-    this.times =
-        new TimeLookup(
-            log, reader, gates, home.host().tasks(), base -> home.damages().add(partition, base));
+    this.repairs = base -> home.damages().add(partition, base);
+    this.times = new TimeLookup(log, reader, gates, home.host().tasks(), repairs);
     this.rebuild = rebuild;
   }
 
@@ -231,7 +235,13 @@ final class LookUps {
       }
       long place = base < 0 ? offset : base;
       preload(segments.get(segments.indexOf(place)));
-      rebuild.of(place, ofTransactions);
+      try {
+        rebuild.of(place, ofTransactions);
+      } catch (DamagedBatchException e) {
+        // No reader may ever reach that batch, and all would wait for the index.
+        repairs.accept(e.segmentOffset());
+        throw e;
+      }
       rebuilt = new HashSet<>(rebuilt);
       rebuilt.add(base);
     }

@@ -357,7 +357,9 @@ public final class PartitionLog {
   public void noteRenamed(int leaderEpoch, IntPredicate hadThisName) {
     var earlier =
         new ProducersOfName(
-            new StartSnapshot(home, path, guarded), view.epochs().entries(), hadThisName);
+            new StartSnapshot(home, partition, path, guarded),
+            view.epochs().entries(),
+            hadThisName);
     var renaming = new Renaming.WithNewId(leaderEpoch, hadThisName, earlier);
     guarded.change(state -> state.leadership().noteRenamed(renaming));
   }

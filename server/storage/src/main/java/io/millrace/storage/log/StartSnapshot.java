@@ -3,6 +3,7 @@ package io.millrace.storage.log;
 import io.millrace.host.Disk;
 import io.millrace.host.DiskFullException;
 import io.millrace.host.LostWrites;
+import io.millrace.protocol.TopicPartition;
 import io.millrace.storage.file.SmallFile;
 import io.millrace.storage.producer.LogFiles;
 import io.millrace.storage.producer.ProducerReplay;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// The producer snapshot at the first segment of a tiered log. The local part of such a log may be
 /// seconds long, so its batches alone cannot rebuild the producers after a crash, a truncation or a
 /// move. The snapshot stands for the batches that are only in the store.
-record StartSnapshot(LogHome home, Path path, GuardedState guarded) {
+record StartSnapshot(LogHome home, TopicPartition partition, Path path, GuardedState guarded) {
   private static final Logger LOG = LoggerFactory.getLogger(StartSnapshot.class);
 
   /// Returns the producers as of an offset of the local log; empty if there are none.
@@ -59,15 +60,27 @@ record StartSnapshot(LogHome home, Path path, GuardedState guarded) {
   }
 
   ProducerStates replayTo(long offset) throws IOException {
-    ProducerStates states = guarded.ask(state -> state.producers().emptyCopy());
-    load(offset, states).runUpTo(offset, (_, _) -> {});
-    return states;
+    return replay(offset, loaded -> loaded.runUpTo(offset, (_, _) -> {}));
   }
 
   /// See [ProducerReplay#runTail].
   ProducerStates replayTail(long offset, long maxBytes) throws IOException {
+    return replay(offset, loaded -> loaded.runTail(offset, maxBytes));
+  }
+
+  private interface Replay {
+    void run(ProducerReplay loaded) throws IOException;
+  }
+
+  private ProducerStates replay(long offset, Replay replay) throws IOException {
     ProducerStates states = guarded.ask(state -> state.producers().emptyCopy());
-    load(offset, states).runTail(offset, maxBytes);
+    try {
+      replay.run(load(offset, states));
+    } catch (DamagedBatchException e) {
+      // Without a repair, every later replay would fail too.
+      home.damages().add(partition, e.segmentOffset());
+      throw e;
+    }
     return states;
   }
 

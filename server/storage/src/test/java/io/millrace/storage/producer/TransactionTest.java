@@ -18,10 +18,12 @@ import io.millrace.storage.Fixture;
 import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.file.LogConfig;
 import io.millrace.storage.file.LogNames;
+import io.millrace.storage.health.DamageReports;
 import io.millrace.storage.log.AppendResult;
 import io.millrace.storage.log.OffsetOutOfRangeException;
 import io.millrace.storage.log.PartitionLog;
 import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.segment.DamagedBatchException;
 import io.millrace.storage.segment.LogSlice;
 import io.millrace.storage.segment.TransactionIndex;
 import java.io.IOException;
@@ -378,6 +380,46 @@ final class TransactionTest {
   @Test
   void missingIndexesAreRebuilt() throws IOException {
     assertIndexesAreRebuilt(Files::deleteIfExists);
+  }
+
+  /// Damages the first batch of the second segment, and removes its transaction index.
+  private long damageSecondSegment() throws IOException {
+    appendManyAborted();
+    long base = log.view().segments().get(1).baseOffset();
+    directory.close();
+    Path file = Fixture.logFile(path, base);
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[RecordBatches.HEADER_SIZE] ^= 1;
+    Files.write(file, bytes);
+    Files.delete(file.resolveSibling("%020d.txnindex".formatted(base)));
+    open();
+    return base;
+  }
+
+  @Test
+  void aRebuildThatMeetsDamageAsksForARepair() throws Exception {
+    long base = damageSecondSegment();
+
+    assertThatThrownBy(() -> log.abortedTransactions(0, log.logEndOffset()).orThrow())
+        .isInstanceOf(DamagedBatchException.class);
+
+    assertRepairIsDue(base);
+  }
+
+  @Test
+  void aReplayThatMeetsDamageAsksForARepair() throws Exception {
+    long base = damageSecondSegment();
+
+    assertThatThrownBy(() -> log.reshaping().replayProducersTo(base + 1))
+        .isInstanceOf(DamagedBatchException.class);
+
+    assertRepairIsDue(base);
+  }
+
+  private void assertRepairIsDue(long base) throws InterruptedException {
+    DamageReports damages = directory.home().damages();
+    assertThat(damages.hasDue()).isTrue();
+    assertThat(damages.take()).isEqualTo(new DamageReports.Location(log.partition(), base));
   }
 
   @Test
