@@ -110,7 +110,7 @@ final class RecordsFeature implements Feature {
                     toRecord(topic, entry),
                     (receipt, failure) -> {
                       withoutResult.remove(entry);
-                      entry.isRefused = failure instanceof ClientException.Refused;
+                      entry.isRefused = provesAbsence(failure);
                       acknowledge(host, client, entry, receipt);
                     });
           }
@@ -120,6 +120,11 @@ final class RecordsFeature implements Feature {
     }
     Checks.require(
         withoutResult.isEmpty(), () -> "a closed client has run no callback for " + withoutResult);
+  }
+
+  private static boolean provesAbsence(@Nullable ClientException failure) {
+    return failure instanceof ClientException.Refused
+        || (failure instanceof ClientException.TimedOut late && !late.mayHaveHappened());
   }
 
   private void acknowledge(
