@@ -404,7 +404,11 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public <T> T whileVotersChange(CheckedSupplier<T, IOException> call) throws IOException {
-      return membership.whileVotersChange(call);
+      return membership.whileVotersChange(
+          () -> {
+            running().leaveListenerRole();
+            return call.get();
+          });
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
 import static io.millrace.quorum.engine.EngineInternals.field;
+import static io.millrace.quorum.engine.EngineInternals.method;
 import static io.millrace.quorum.engine.EngineInternals.toFollower;
 
 import io.millrace.host.Clock;
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -146,6 +148,23 @@ final class RunningEngine {
       LOG.warn("Cannot end a failed election: {}. Retrying", String.valueOf(e.getCause()));
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("this version of Ratis runs elections in another way", e);
+    }
+  }
+
+  /// Makes a restarted observer a follower, as all other observers are. A listener refuses votes.
+  /// It can also deadlock at its promotion: Ratis then holds the monitor of the division while it
+  /// waits for the election timer to end, and the timer takes that monitor.
+  void leaveListenerRole() throws IOException {
+    RaftServer.Division division = division();
+    try {
+      synchronized (division) {
+        if (division.getInfo().isListener()) {
+          method(division, "setRole", RaftPeerRole.class, Object.class)
+              .invoke(division, RaftPeerRole.FOLLOWER, "an observer may become a voter");
+        }
+      }
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Ratis becomes a follower in another way", e);
     }
   }
 

@@ -6,7 +6,6 @@ import static io.millrace.quorum.engine.EngineInternals.toFollower;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -35,10 +34,8 @@ record Votes(RunningEngine engine, boolean isNewDirectory) {
         if (state == LifeCycle.State.STARTING
             && !(isNewDirectory && division.getRaftConf().getPeer(candidate) == null)) {
           startFollowing(division);
-        } else if (state == LifeCycle.State.RUNNING && info.isListener()) {
-          // An observer that has restarted is a listener until the last entry of its promotion.
-          method(division, "setRole", RaftPeerRole.class, Object.class)
-              .invoke(division, RaftPeerRole.FOLLOWER, REASON);
+        } else if (state == LifeCycle.State.RUNNING) {
+          engine.leaveListenerRole();
         }
       }
     } catch (ReflectiveOperationException e) {

@@ -18,8 +18,12 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -74,8 +78,7 @@ final class InterruptedChangeTest {
     }
   }
 
-  /// After a restart the engine of an observer has the role of a listener, which it keeps until it
-  /// gets the entry that ends the change.
+  /// After a restart the engine of an observer has the role of a listener.
   @Test
   void aRestartedObserverThatIsBeingAddedVotes() throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
@@ -89,6 +92,47 @@ final class InterruptedChangeTest {
 
       quorum.commit("after");
       quorum.assertAllEqual();
+    }
+  }
+
+  /// The last entry of the change arrives while the node's election timer waits for the monitor.
+  @Test
+  void aRestartedObserverIsAddedWhileItsTimerExpires() throws Exception {
+    try (TestQuorum quorum = new TestQuorum(directory, 10_000)) {
+      quorum.startAll(1, 2, 3);
+      makeThirdAnObserver(quorum);
+      quorum.kill(3);
+      RaftServer.Division third = division(quorum.start(3, List.of()));
+      addThirdWithoutLastEntry(quorum);
+      RaftServer.Division leader = division(quorum.leader());
+      long last = leader.getRaftConf().getLogEntryIndex();
+      quorum.await("the entries before the last", () -> third.getRaftLog().getNextIndex() == last);
+      var request =
+          AppendEntriesRequestProto.newBuilder()
+              .setServerRequest(
+                  RaftRpcRequestProto.newBuilder()
+                      .setRequestorId(leader.getId().toByteString())
+                      .setReplyId(third.getId().toByteString())
+                      .setRaftGroupId(
+                          ProtoUtils.toRaftGroupIdProtoBuilder(third.getGroup().getGroupId())))
+              .setLeaderTerm(leader.getInfo().getCurrentTerm())
+              .setPreviousLog(leader.getRaftLog().getTermIndex(last - 1).toProto())
+              .addEntries(leader.getRaftLog().get(last))
+              .build();
+
+      synchronized (third) {
+        var timer =
+            (AtomicReference<?>)
+                EngineInternals.field(EngineInternals.field(third, "role"), "followerState");
+        if (timer.get() instanceof Thread thread) {
+          quorum.await("the timer", () -> thread.getState() == Thread.State.BLOCKED);
+        }
+        var _ = quorum.node(3).log().answer(RpcMessage.request(RpcMessage.APPEND_ENTRIES, request));
+      }
+
+      assertThat(third.getRaftConf().getLogEntryIndex()).isEqualTo(last);
+      quorum.network.heal();
+      quorum.awaitEverywhere(quorum.commit("after"));
     }
   }
 
