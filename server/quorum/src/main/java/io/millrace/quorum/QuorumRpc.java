@@ -5,6 +5,7 @@ import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.quorum.append.AppendAssembler;
 import io.millrace.quorum.append.AppendPart;
 import io.millrace.quorum.engine.Followers;
+import io.millrace.quorum.engine.SnapshotOverlap;
 import io.millrace.quorum.engine.SnapshotVoters;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -76,11 +77,10 @@ final class QuorumRpc implements RaftServerRpc {
   /// Completed when no more requests are answered.
   private final CompletableFuture<AppendEntriesReplyProto> stopped = new CompletableFuture<>();
 
-  /// Held until the entries of a request are stored, and while the log is copied.
+  /// Held until the entries of a request, or a chunk of a snapshot, are stored. With the last chunk
+  /// the engine drops the writes that are pending, and it stores the configuration of each chunk
+  /// through one temporary file, without a lock.
   private final ReentrantLock appending = new ReentrantLock();
-
-  /// The engine stores the configuration of each chunk through one temporary file, without a lock.
-  private final ReentrantLock installing = new ReentrantLock();
 
   private volatile @Nullable Declined declined;
 
@@ -459,21 +459,18 @@ final class QuorumRpc implements RaftServerRpc {
 
   private InstallSnapshotReplyProto receiveSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
-    installing.lock();
+    appending.lock();
     try {
-      if (request.hasSnapshotChunk() && request.getSnapshotChunk().getRequestIndex() == 0) {
-        appending.lock();
-        try {
-          wiring.beforeSnapshot(request);
-        } finally {
-          appending.unlock();
-        }
-      }
       RaftServer.Division division = division(request.getServerRequest());
+      SnapshotOverlap.commitIfMatching(division, request);
+      if (request.hasSnapshotChunk() && request.getSnapshotChunk().getRequestIndex() == 0) {
+        wiring.beforeSnapshot(request);
+      }
+      SnapshotOverlap.truncateIfConflicting(division, request);
       List<InstallSnapshotRequestProto> steps = SnapshotVoters.requestsFor(division, request);
       return wiring.whileVotersChange(() -> install(steps));
     } finally {
-      installing.unlock();
+      appending.unlock();
     }
   }
 
