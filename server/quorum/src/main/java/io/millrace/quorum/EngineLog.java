@@ -3,6 +3,7 @@ package io.millrace.quorum;
 import io.millrace.host.Disk;
 import io.millrace.host.LostWrites;
 import io.millrace.metadata.log.MetadataLogException;
+import io.millrace.quorum.engine.StoredVoters;
 import io.millrace.quorum.file.CheckedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,6 +81,17 @@ final class EngineLog {
     EngineLog log = new EngineLog(disk, directory, committed);
     log.mendSnapshots();
     return log.mendSegments();
+  }
+
+  /// Repairs the [StoredVoters] of a log that was repaired. Only a running engine reads them.
+  static void repairVoters(Disk disk, Path directory) throws IOException {
+    Path current = directory.resolve("current");
+    long inSnapshot = SnapshotFiles.lastIndex(disk, directory.resolve(SNAPSHOTS));
+    try {
+      StoredVoters.repair(disk, current, inSnapshot, () -> entries(disk, directory));
+    } catch (InvalidProtocolBufferException e) {
+      throw refused(current.resolve(StoredVoters.NAME) + " is damaged: " + e.getMessage());
+    }
   }
 
   /// Reads the entries of a log that was repaired, in order.

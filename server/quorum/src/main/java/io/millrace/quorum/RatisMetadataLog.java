@@ -491,6 +491,7 @@ public final class RatisMetadataLog implements MetadataLog {
     Path engine = settings.directory().resolve(settings.groupId().toString());
     long committed = shadow.committedIndex();
     shadow.checkLog(EngineLog.repair(host.disk(), engine, committed));
+    EngineLog.repairVoters(host.disk(), engine);
     FollowerDelivery newHandOver = new FollowerDelivery(follower);
     Leader newLeader = new Leader(host, newHandOver, callbacks);
     LogStateMachine machine =

@@ -1,13 +1,18 @@
 package io.millrace.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Deadline;
+import io.millrace.metadata.CommandFailedException;
 import io.millrace.quorum.engine.EngineInternals;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -18,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A leader offers its snapshot to every node that it adds. Here the node's log is longer than the
 /// snapshot, but the node does not know it to be committed that far.
@@ -80,6 +87,72 @@ final class SnapshotOverlapTest {
     quorum.awaitEverywhere(quorum.commit("after a restart"));
   }
 
+  /// Both leaders have voters at the same index: one for a removal, one to begin its term.
+  @Test
+  void aNodeWithAnUncommittedChangeOfVotersStartsAfterAnInterruptedTransfer() throws Exception {
+    TestQuorum.Node failed = quorum.leader();
+    long index = division(failed).getRaftLog().getNextIndex();
+    var leaving = TestQuorum.voter(failed.id() % 3 + 1);
+    quorum.network.loseEntriesIf(entry -> entry.getIndex() >= index);
+    assertThatThrownBy(
+            () ->
+                failed
+                    .log()
+                    .quorum()
+                    .removeVoter(leaving.nodeId(), leaving.directoryId(), Deadline.NEVER))
+        .isInstanceOf(CommandFailedException.class);
+    assertThat(division(failed).getRaftConf().getLogEntryIndex()).isEqualTo(index);
+    quorum.kill(failed.id());
+    quorum.network.heal();
+    quorum.network.isolate(failed.id(), ALL);
+    quorum.commit("in the next term");
+    sendFirstChunk(quorum.start(failed.id(), List.of()), index);
+    quorum.kill(failed.id());
+
+    quorum.start(failed.id(), List.of());
+
+    quorum.network.heal();
+    quorum.commit("after");
+    quorum.assertAllEqual();
+    assertThat(quorum.node(failed.id()).log().quorum().describe().voters()).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "no voters"})
+  void aDamagedFileOfVotersIsNamed(String content) throws Exception {
+    QuorumSettings settings = quorum.settings(3, List.of());
+    Path file = settings.directory().resolve(settings.groupId() + "/current/raft-meta.conf");
+    quorum.kill(3);
+    Files.writeString(file, content);
+
+    assertThatThrownBy(() -> quorum.start(3, List.of()))
+        .hasMessageContainingAll(file + " is damaged", QuorumDirectory.REMEDY);
+  }
+
+  private void sendFirstChunk(TestQuorum.Node node, long lastIndex) throws Exception {
+    RaftServer.Division leader = division(quorum.leader());
+    var request =
+        InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(header(leader, division(node)))
+            .setLeaderTerm(leader.getInfo().getCurrentTerm())
+            .setLastRaftConfigurationLogEntryProto(leader.getRaftLog().get(lastIndex));
+    request
+        .getSnapshotChunkBuilder()
+        .setRequestId(new UUID(1, 1).toString())
+        .setTermIndex(leader.getRaftLog().getTermIndex(lastIndex).toProto());
+    var _ =
+        RpcMessage.answered(
+            node.log().answer(RpcMessage.request(RpcMessage.INSTALL_SNAPSHOT, request.build())));
+  }
+
+  private static RaftRpcRequestProto header(RaftServer.Division from, RaftServer.Division to) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(from.getId().toByteString())
+        .setReplyId(to.getId().toByteString())
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(from.getGroup().getGroupId()))
+        .build();
+  }
+
   private void takeSnapshots(int absent) throws Exception {
     long end = quorum.leader().log().flushedIndex();
     for (int id : ALL) {
@@ -98,12 +171,7 @@ final class SnapshotOverlapTest {
     long next = follower.getRaftLog().getNextIndex();
     var request =
         AppendEntriesRequestProto.newBuilder()
-            .setServerRequest(
-                RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(leader.getId().toByteString())
-                    .setReplyId(follower.getId().toByteString())
-                    .setRaftGroupId(
-                        ProtoUtils.toRaftGroupIdProtoBuilder(leader.getGroup().getGroupId())))
+            .setServerRequest(header(leader, follower))
             .setLeaderTerm(leader.getInfo().getCurrentTerm())
             .setPreviousLog(leader.getRaftLog().getTermIndex(next - 1).toProto());
     long end = leader.getRaftLog().getNextIndex();

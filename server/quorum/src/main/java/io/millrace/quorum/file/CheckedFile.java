@@ -19,6 +19,12 @@ public final class CheckedFile {
       throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(content.remaining() + CHECKSUM_SIZE);
     bytes.put(content.duplicate()).putInt(checksum(content)).flip();
+    replace(disk, directory, name, bytes);
+  }
+
+  /// Like [#write], but without a checksum, for a file in the engine's format.
+  public static void replace(Disk disk, Path directory, String name, ByteBuffer bytes)
+      throws IOException {
     Path unfinished = directory.resolve(name + ".part");
     try (Disk.File file = disk.open(unfinished, Disk.OpenMode.CREATE_IF_MISSING)) {
       file.truncate(0);
