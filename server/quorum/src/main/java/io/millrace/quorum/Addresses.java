@@ -144,12 +144,14 @@ final class Addresses {
 
   /// Finds out in the background where the voters respond. Called regularly.
   void check(RaftConfiguration kept, Tasks tasks) {
+    // By the time that a task runs, the guard may have ended with a later configuration.
+    boolean isGuarded = guard.isActive();
     for (Voter stored : inDoubt(kept).toList()) {
       if (beingChecked.add(stored)) {
         tasks.start(
             "metadata-address",
             () -> {
-              locate(kept, stored);
+              locate(kept, stored, isGuarded);
               links.clock().sleep(CHECK_PAUSE);
               beingChecked.remove(stored);
             });
@@ -165,13 +167,14 @@ final class Addresses {
     }
   }
 
-  private void locate(RaftConfiguration kept, Voter stored) throws InterruptedException {
+  private void locate(RaftConfiguration kept, Voter stored, boolean isGuarded)
+      throws InterruptedException {
     if (kept.getCurrentPeers().size() == 1) {
       locateSole(stored);
       return;
     }
     Voter other = configured(stored);
-    if (!guard.isActive() && works(kept, stored)) {
+    if (!isGuarded && works(kept, stored)) {
       found.putIfAbsent(stored, stored); // The other address may take a timeout.
       settle(stored, renamesAll(kept) && works(kept, other) ? other : stored);
     } else if (works(kept, other)) {

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -51,6 +52,7 @@ final class Membership {
 
   private final Host host;
   private final QuorumTransport transport;
+  private final Predicate<Voter> mayCall;
   private final RaftPeer self;
   private final long incarnation;
   private final Path directory;
@@ -98,12 +100,14 @@ final class Membership {
   Membership(
       Host host,
       QuorumTransport transport,
+      Predicate<Voter> mayCall,
       QuorumSettings settings,
       long incarnation,
       Engine engine)
       throws IOException {
     this.host = host;
     this.transport = transport;
+    this.mayCall = mayCall;
     this.self = Peers.peer(settings.self());
     this.directory = settings.directory();
     this.isCatchingUp = host.disk().exists(directory.resolve(CATCHING_UP));
@@ -315,11 +319,11 @@ final class Membership {
   }
 
   /// The address in the settings may never have been used, or be out of date. So this node keeps
-  /// its stored one while that leads to it.
+  /// its stored one while that leads to it. A copy does not have its original's address tried.
   private Voter addressFor(Voter caller) throws IOException, InterruptedException {
     Voter own = Peers.voter(self);
     Voter earlier = stored;
-    if (earlier == null || Addresses.isAt(earlier, own)) {
+    if (earlier == null || Addresses.isAt(earlier, own) || !mayCall.test(earlier)) {
       return own;
     }
     LinkChecks links = new LinkChecks(host.clock(), transport);

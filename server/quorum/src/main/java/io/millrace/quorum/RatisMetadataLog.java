@@ -119,6 +119,7 @@ public final class RatisMetadataLog implements MetadataLog {
         new Membership(
             host,
             redirect(transport, addresses.guard()::mayAskToObserve),
+            addresses.guard()::mayAskToObserve,
             settings,
             incarnation,
             callbacks);

@@ -25,8 +25,10 @@ final class MovedQuorumTest {
 
   @TempDir private Path directory;
 
-  @Test
-  void aCopyLeavesTheVotersAndObserversOfItsOriginalAlone() throws Exception {
+  /// With the longer election timeout, the voters ask each other whether they were removed.
+  @ParameterizedTest
+  @ValueSource(ints = {600, 8_000})
+  void aCopyLeavesTheVotersAndObserversOfItsOriginalAlone(int electionTimeoutMs) throws Exception {
     try (TestQuorum quorum = new TestQuorum(directory, 20)) {
       quorum.startAll(1, 2, 3, 4);
       quorum.awaitEverywhere(quorum.commit("founded"));
@@ -37,6 +39,7 @@ final class MovedQuorumTest {
       quorum.awaitEverywhere(quorum.commit("observed"));
       moveAll(quorum);
       quorum.network.twins.addAll(TestQuorum.voters(1, 2, 3, 4));
+      quorum.electAfter(Duration.ofMillis(electionTimeoutMs));
 
       quorum.startAll(new int[] {1, 2}, TestQuorum.voters(1, 2, 3));
       quorum.commit("without the third");
