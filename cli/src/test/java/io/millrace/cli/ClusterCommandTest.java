@@ -2,12 +2,17 @@ package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.host.Net;
+import io.millrace.protocol.message.ApiKey;
 import io.millrace.test.TestBroker;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -74,6 +79,46 @@ final class ClusterCommandTest {
       assertThat(result.exitCode()).as(result.err()).isZero();
       assertThat(result.out()).contains("1 brokers", broker.bootstrap());
     }
+  }
+
+  @Test
+  void addVoterAsksAnotherNodeIfOneDiesDuringTheRequest() throws Exception {
+    try (TestBroker broker = TestBroker.start();
+        ServerSocket dying = listener()) {
+      int port = Net.Endpoint.parse(broker.bootstrap()).port();
+      Thread.startVirtualThread(() -> relayUntilAddVoter(dying, port));
+      String both = "127.0.0.1:" + dying.getLocalPort() + "," + broker.bootstrap();
+      String voter = "--voter=1@" + broker.bootstrap();
+      Result direct = run("cluster", "add-voter", voter, "--bootstrap", broker.bootstrap());
+
+      Result result = run("cluster", "add-voter", voter, "--bootstrap", both);
+
+      assertThat(result.exitCode()).isEqualTo(direct.exitCode());
+      assertThat(result.err())
+          .contains("closed the connection; trying again")
+          .endsWith(direct.err().replace("millrace: ", ""));
+    }
+  }
+
+  private static void relayUntilAddVoter(ServerSocket listener, int port) {
+    try (Socket client = listener.accept();
+        Socket broker = new Socket(listener.getInetAddress(), port)) {
+      Thread.startVirtualThread(() -> relayUntilAddVoter(listener, port));
+      for (byte[] request = readFrame(client);
+          ByteBuffer.wrap(request).getShort(Integer.BYTES) != ApiKey.ADD_RAFT_VOTER.id();
+          request = readFrame(client)) {
+        broker.getOutputStream().write(request);
+        client.getOutputStream().write(readFrame(broker));
+      }
+    } catch (IOException _) {
+      // The client or the test has closed its end.
+    }
+  }
+
+  private static byte[] readFrame(Socket from) throws IOException {
+    DataInputStream in = new DataInputStream(from.getInputStream());
+    int size = in.readInt();
+    return ByteBuffer.allocate(Integer.BYTES + size).putInt(size).put(in.readNBytes(size)).array();
   }
 
   /// With `LANG=C`, that goes for every path with an umlaut.

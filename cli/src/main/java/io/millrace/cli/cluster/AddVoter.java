@@ -4,9 +4,12 @@ import io.millrace.host.Net;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.ErrorCode;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +24,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class AddVoter extends AdminCommand {
   private static final int MAX_POLLS = 20;
+  private static final int MAX_LOST_CONNECTIONS = 2;
 
   /// Together about four minutes.
   private static final int MAX_ATTEMPTS = 30;
@@ -63,6 +67,7 @@ final class AddVoter extends AdminCommand {
       throws IOException, InterruptedException {
     boolean wasStarting = false;
     boolean hasWaited = false;
+    int lostConnections = 0;
     for (int attempt = 1; ; attempt++) {
       try {
         client.addVoter(id, address);
@@ -82,7 +87,7 @@ final class AddVoter extends AdminCommand {
             String.valueOf(e.getMessage()).contains("have not tried to connect");
         // The start may also end just before the request does.
         if (!e.isTemporary()
-            || !(isStarting || wasStarting || awaitsHeartbeats || attempt == 1)
+            || !(isStarting || wasStarting || awaitsHeartbeats || attempt == 1 + lostConnections)
             || attempt == MAX_ATTEMPTS) {
           throw e;
         }
@@ -96,6 +101,15 @@ final class AddVoter extends AdminCommand {
           err.flush();
         }
         wasStarting = isStarting || awaitsHeartbeats;
+        Retries.pause();
+      } catch (EOFException | SocketException e) {
+        // After a refused connection, the client has tried all bootstrap addresses.
+        if (e instanceof ConnectException
+            || ++lostConnections > MAX_LOST_CONNECTIONS
+            || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+        Retries.report(err, e);
         Retries.pause();
       }
     }

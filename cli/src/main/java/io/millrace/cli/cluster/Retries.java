@@ -37,8 +37,7 @@ final class Retries {
           throw e;
         }
         if (isFirst) {
-          err.println("millrace: " + Printable.message(e.getMessage()) + "; trying again");
-          err.flush();
+          report(err, e);
         }
         pause();
       }
@@ -52,6 +51,11 @@ final class Retries {
               order.send();
               return true;
             });
+  }
+
+  static void report(PrintWriter err, IOException failure) {
+    err.println("millrace: " + Printable.message(failure.getMessage()) + "; trying again");
+    err.flush();
   }
 
   /// Waits until it is time to look again.
