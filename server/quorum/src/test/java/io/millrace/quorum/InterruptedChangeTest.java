@@ -1,5 +1,7 @@
 package io.millrace.quorum;
 
+import static io.millrace.quorum.TestQuorum.division;
+import static io.millrace.quorum.TestQuorum.header;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,9 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -109,12 +109,7 @@ final class InterruptedChangeTest {
       quorum.await("the entries before the last", () -> third.getRaftLog().getNextIndex() == last);
       var request =
           AppendEntriesRequestProto.newBuilder()
-              .setServerRequest(
-                  RaftRpcRequestProto.newBuilder()
-                      .setRequestorId(leader.getId().toByteString())
-                      .setReplyId(third.getId().toByteString())
-                      .setRaftGroupId(
-                          ProtoUtils.toRaftGroupIdProtoBuilder(third.getGroup().getGroupId())))
+              .setServerRequest(header(leader, third))
               .setLeaderTerm(leader.getInfo().getCurrentTerm())
               .setPreviousLog(leader.getRaftLog().getTermIndex(last - 1).toProto())
               .addEntries(leader.getRaftLog().get(last))
@@ -382,10 +377,6 @@ final class InterruptedChangeTest {
     synchronized (division) {
       return division.getInfo().isCandidate();
     }
-  }
-
-  private static RaftServer.Division division(TestQuorum.Node node) throws Exception {
-    return ((RunningEngine) EngineInternals.field(node.log(), "running")).division();
   }
 
   private static Path blockNextConfiguration(TestQuorum quorum) throws Exception {

@@ -1,11 +1,13 @@
 package io.millrace.quorum;
 
+import static io.millrace.quorum.TestQuorum.division;
+import static io.millrace.quorum.TestQuorum.engine;
+import static io.millrace.quorum.TestQuorum.header;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Deadline;
 import io.millrace.metadata.CommandFailedException;
-import io.millrace.quorum.engine.EngineInternals;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,10 +15,8 @@ import java.util.List;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -145,14 +145,6 @@ final class SnapshotOverlapTest {
             node.log().answer(RpcMessage.request(RpcMessage.INSTALL_SNAPSHOT, request.build())));
   }
 
-  private static RaftRpcRequestProto header(RaftServer.Division from, RaftServer.Division to) {
-    return RaftRpcRequestProto.newBuilder()
-        .setRequestorId(from.getId().toByteString())
-        .setReplyId(to.getId().toByteString())
-        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(from.getGroup().getGroupId()))
-        .build();
-  }
-
   private void takeSnapshots(int absent) throws Exception {
     long end = quorum.leader().log().flushedIndex();
     for (int id : ALL) {
@@ -189,13 +181,5 @@ final class SnapshotOverlapTest {
     quorum.change(leader -> leader.addVoter(voter, Deadline.NEVER));
     quorum.awaitEverywhere(quorum.commit("added again"));
     assertThat(quorum.network.snapshotCount()).isPositive();
-  }
-
-  private static RaftServer.Division division(TestQuorum.Node node) throws Exception {
-    return engine(node).division();
-  }
-
-  private static RunningEngine engine(TestQuorum.Node node) throws Exception {
-    return (RunningEngine) EngineInternals.field(node.log(), "running");
   }
 }

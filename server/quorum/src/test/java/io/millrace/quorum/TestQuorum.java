@@ -11,6 +11,7 @@ import io.millrace.metadata.log.Quorum;
 import io.millrace.metadata.log.Quorum.Voter;
 import io.millrace.metadata.record.MetadataRecord;
 import io.millrace.protocol.Uuid;
+import io.millrace.quorum.engine.EngineInternals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.ProtoUtils;
 
 /// Voters in one process, which can be killed and restarted. The engine runs on real time, so tests
 /// wait for conditions.
@@ -40,6 +44,23 @@ final class TestQuorum implements AutoCloseable {
   TestQuorum(Path directory, int entriesBetweenSnapshots) {
     this.directory = directory;
     this.entriesBetweenSnapshots = entriesBetweenSnapshots;
+  }
+
+  static RunningEngine engine(Node node) throws ReflectiveOperationException {
+    return (RunningEngine) EngineInternals.field(node.log(), "running");
+  }
+
+  static RaftServer.Division division(Node node) throws Exception {
+    return engine(node).division();
+  }
+
+  /// The header of a request that a test sends in the name of a node.
+  static RaftRpcRequestProto header(RaftServer.Division from, RaftServer.Division to) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(from.getId().toByteString())
+        .setReplyId(to.getId().toByteString())
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(from.getGroup().getGroupId()))
+        .build();
   }
 
   static Voter voter(int id) {
