@@ -156,6 +156,8 @@ final class EngineLogTest {
       TestQuorum.Node node = quorum.start(NODE, TestQuorum.voters(NODE));
       quorum.await("the log", () -> node.recorder().size() >= 10);
       assertThat(node.recorder().names()).contains("r0", "last");
+      // A new term closes the segment. The next round needs the one that the term begins.
+      var _ = quorum.leader();
       quorum.kill(NODE);
     }
     quorum.start(NODE, TestQuorum.voters(NODE));
