@@ -97,7 +97,8 @@ final class ReplicasPart implements Part {
             new Replication.Channels(
                 new PeerLeaderConnections(peers, host.clock()),
                 isrChanges,
-                self::brokerEpoch,
+                // The metadata can assign replicas before the registration's response arrives.
+                self::lastEpoch,
                 self::isInTouch,
                 questions));
     assignments =

@@ -467,8 +467,8 @@ public final class LedPartition implements HostedPartition {
   /// Records the fetch of a follower whose log matches this one up to its fetch offset.
   ///
   /// Returns `UNKNOWN_LEADER_EPOCH` if no replica is known on that broker, and
-  /// `NOT_LEADER_OR_FOLLOWER` if the broker has registered again since it sent the fetch (KIP-903).
-  /// Such a fetch does not count.
+  /// `NOT_LEADER_OR_FOLLOWER` if the metadata does not show the broker epoch of the fetch
+  /// (KIP-903). Such a fetch does not count: it may come from a copy of the cluster.
   ///
   /// @param sentOffset up to where a stream has sent records; otherwise the fetch offset
   ErrorCode onFollowerFetch(
@@ -481,10 +481,10 @@ public final class LedPartition implements HostedPartition {
       if (follower == null) {
         return ErrorCode.UNKNOWN_LEADER_EPOCH;
       }
-      if (reader.brokerEpoch() >= 0 && reader.brokerEpoch() < follower.brokerEpoch()) {
-        return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-      }
-      if (closed) {
+      boolean isNewEpoch =
+          reader.brokerEpoch() >= 0 && reader.brokerEpoch() != follower.brokerEpoch();
+      if (closed
+          || (isNewEpoch && reader.brokerEpoch() != context.brokers().epoch(reader.replicaId()))) {
         return ErrorCode.NOT_LEADER_OR_FOLLOWER;
       }
       endQuiet();

@@ -439,6 +439,23 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
         });
   }
 
+  /// A copy of the cluster has the same broker ids, and has registered them again.
+  @Test
+  void aFetchUnderAnUnknownRegistrationCommitsNothing() {
+    logs.run(
+        () -> {
+          LedPartition led = lead(Durability.REPLICATED, 2, 0, 1);
+          led.append(logs.batch(3, 10));
+
+          assertThat(report(led, FetchReader.replica(1, 102), 3, 0))
+              .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+          assertThat(led.highWatermark()).isZero();
+
+          assertThat(fetch(led, 1, 3)).isEqualTo(ErrorCode.NONE);
+          assertThat(led.highWatermark()).isEqualTo(3);
+        });
+  }
+
   @Test
   void aRefusalTakesBackWhatWasProposedUnlessItMayHaveBeenAccepted() {
     logs.run(
