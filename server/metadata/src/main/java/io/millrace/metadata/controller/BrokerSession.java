@@ -24,6 +24,9 @@ final class BrokerSession {
 
   boolean isProbed;
 
+  /// Whether the log has said that the broker stays fenced because of another one.
+  boolean hasLoggedWait;
+
   /// Whether the broker's address has accepted a probe.
   boolean hasAccepted;
 

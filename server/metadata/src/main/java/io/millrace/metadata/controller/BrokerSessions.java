@@ -359,7 +359,7 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     boolean isBeingFenced = fencing.isInProgress(brokerId);
     boolean isFenced = controller.image().broker(brokerId).filter(Broker::fenced).isPresent();
     if (isFenced) {
-      if (wantsFence || wantsShutdown || !isCaughtUp) {
+      if (wantsFence || wantsShutdown || !isCaughtUp || awaitsOthers(brokerId, brokerEpoch)) {
         return new Heartbeat(ErrorCode.NONE, isCaughtUp, true, wantsShutdown);
       }
       long before = controller.image().offset();
@@ -387,6 +387,43 @@ public final class BrokerSessions implements LeadershipListener, Closeable {
     return advanceShutdown(brokerId, progress.leaderships())
         ? done(new FinishControlledShutdown(brokerId, brokerEpoch), true, true)
         : new Heartbeat(ErrorCode.NONE, true, false, false);
+  }
+
+  /// Whether a broker has to stay fenced until the others have sent a heartbeat or are fenced too.
+  /// In a copy of a cluster, the metadata has the addresses of the original's brokers. A broker in
+  /// service would send them clients and transaction markers.
+  private boolean awaitsOthers(int brokerId, long brokerEpoch) {
+    if (settings.sessionTimeout().equals(Config.FOREVER)) {
+      return false;
+    }
+    lock.lock();
+    try {
+      @Nullable Term current = term;
+      if (current == null) {
+        return true;
+      }
+      List<Integer> silent =
+          controller.image().brokers().values().stream()
+              .filter(each -> each.id() != brokerId)
+              .filter(
+                  each ->
+                      each.fenced()
+                          ? fencing.isInProgress(each.id())
+                          : !current.sessions.hasHeard(each))
+              .map(Broker::id)
+              .toList();
+      if (silent.isEmpty()) {
+        return false;
+      }
+      BrokerSession session = session(current, brokerId, brokerEpoch);
+      if (!session.hasLoggedWait) {
+        session.hasLoggedWait = true;
+        LOG.info("Broker {} serves once brokers {} have responded or are fenced", brokerId, silent);
+      }
+      return true;
+    } finally {
+      lock.unlock();
+    }
   }
 
   /// Continues the elections of an unfencing that began at `offset`, if it may have hit its limit.

@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.host.Deadline;
+import io.millrace.metadata.Broker;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.log.Quorum;
 import java.time.Duration;
@@ -59,6 +60,12 @@ final class SessionTable {
       }
     }
     return true;
+  }
+
+  /// Whether this controller has had a heartbeat under the broker's registration.
+  boolean hasHeard(Broker broker) {
+    @Nullable BrokerSession session = sessions.get(broker.id());
+    return session != null && session.brokerEpoch == broker.epoch() && session.beatCount > 0;
   }
 
   /// Whether one broker's session is over while all other remote brokers are silent too. It is then

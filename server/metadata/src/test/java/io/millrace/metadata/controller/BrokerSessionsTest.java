@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Brokers that send heartbeats, pause and die, on simulated time. Node 1 is the controller.
 class BrokerSessionsTest {
@@ -307,6 +308,30 @@ class BrokerSessionsTest {
           assertThat(isFenced(runtime, 3)).isFalse();
           beat(runtime, sessions, 2);
           assertThat(isFenced(runtime, 2)).isFalse();
+        });
+  }
+
+  /// In a copy of a cluster, a silent broker's address leads to the original.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewControllerUnfencesNoBrokerWhileAnotherIsSilent(boolean responds) {
+    run(
+        (runtime, sessions) -> {
+          register(sessions, 3);
+          beat(runtime, sessions, 3);
+          sessions.onLeading(9);
+          register(sessions, 2);
+
+          beat(runtime, sessions, TIMEOUT.dividedBy(2), 2);
+          assertThat(isFenced(runtime, 2)).isTrue();
+
+          if (responds) {
+            beat(runtime, sessions, 3);
+          } else {
+            beat(runtime, sessions, TIMEOUT.dividedBy(2), 2);
+          }
+          assertThat(beat(runtime, sessions, 2).fenced()).isFalse();
+          assertThat(isFenced(runtime, 3)).isEqualTo(!responds);
         });
   }
 
