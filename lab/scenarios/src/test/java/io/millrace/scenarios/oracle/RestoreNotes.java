@@ -4,6 +4,7 @@ import io.millrace.protocol.Uuid;
 import io.millrace.storage.file.OffsetRange;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// What a restore has told the operator, and the records that this excuses. A note counts only if
 /// the history has a cause for it.
@@ -12,6 +13,10 @@ import java.util.Optional;
 public record RestoreNotes(List<String> lines, Ranges restored) {
   public static final RestoreNotes NONE =
       new RestoreNotes(List.of(), (_, _) -> new OffsetRange(0, Long.MAX_VALUE));
+
+  private static final Pattern UNREAD_ROWS =
+      Pattern.compile(
+          "Topic '(.+)' has a paused table that lacks the rows of partition (\\d+), offsets (\\d+) to (\\d+)");
 
   public interface Ranges {
     OffsetRange of(Uuid topicId, int partition);
@@ -32,6 +37,20 @@ public record RestoreNotes(List<String> lines, Ranges restored) {
   boolean isReset(String group, TopicLedger topic) {
     return topic.names.stream()
         .anyMatch(name -> has("Group '%s' reads topic '%s' from its start".formatted(group, name)));
+  }
+
+  /// Whether a note names the record among those whose rows a paused table has to read again.
+  boolean namesRow(TopicLedger topic, Entry entry) {
+    long offset = entry.offset < 0 ? entry.seenOffset : entry.offset;
+    return lines.stream()
+        .map(UNREAD_ROWS::matcher)
+        .anyMatch(
+            note ->
+                note.lookingAt()
+                    && topic.names.contains(note.group(1))
+                    && Integer.parseInt(note.group(2)) == entry.partition
+                    && Long.parseLong(note.group(3)) <= offset
+                    && offset <= Long.parseLong(note.group(4)));
   }
 
   /// @param horizonNanos the restored time

@@ -103,6 +103,29 @@ final class RewoundPromisesTest {
   }
 
   @Test
+  void theRowsOfAPausedTableBesideThoseThatARestoreHasNamed() {
+    TableHistory tables = new TableHistory(history.ledger);
+    tables.check(
+        Map.of(history.topic.id, List.of(history.row(0, 0), history.row(1, 1), history.row(2, 2))));
+    String note =
+        "Topic 'keyed0' has a paused table that lacks the rows of partition 0, offsets 1 to 1";
+    long now = rewindToNow().nanos();
+    tables.onRewind(
+        new Rewind(now, now, true, new RestoreNotes(List.of(note), RestoreNotes.NONE.restored())));
+
+    for (long kept : new long[] {0, 2}) {
+      assertThatThrownBy(
+              () -> tables.check(Map.of(history.topic.id, List.of(history.row(kept, kept)))))
+          .hasMessageContaining("has lost the row");
+    }
+    assertThatCode(
+            () ->
+                tables.check(
+                    Map.of(history.topic.id, List.of(history.row(0, 0), history.row(2, 2)))))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
   void theTableOfATopicThatHasLeftTheTrashUntilItIsDropped() {
     TableHistory tables = new TableHistory(history.ledger);
     tables.check(Map.of(history.topic.id, List.of(history.row(0, 0))));

@@ -70,6 +70,9 @@ public final class TableHistory {
       seen.keySet()
           .removeIf(id -> !rewind.isWhole() && ledger.topic(id).deletedNanos != Entry.NEVER);
       restored.addAll(seen.keySet());
+      seen.forEach(
+          (id, rows) ->
+              rows.keySet().removeIf(entry -> rewind.notes().namesRow(ledger.topic(id), entry)));
     }
   }
 }

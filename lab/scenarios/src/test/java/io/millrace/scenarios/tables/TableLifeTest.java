@@ -157,6 +157,44 @@ final class TableLifeTest {
   }
 
   @Test
+  void aRestoreNamesTheRowsThatAPausedTableHasToReadAgain() {
+    east.create("a", 1, "remote.storage.enable", "true");
+    east.site.write("a", "x");
+    var host = simulation.host("transactions");
+    host.tasks()
+        .start(
+            "transaction",
+            () -> {
+              try (var client = Client.on(host, ClientSettings.of("east1:9092").logEvents(false))) {
+                client
+                    .transactions("t", Duration.ofMinutes(1))
+                    .run(
+                        transaction -> {
+                          var _ = transaction.send(client.topic("a"), "k", "open");
+                          host.clock().sleep(Duration.ofSeconds(20));
+                        });
+              } catch (Exception e) {
+                throw new AssertionError(e);
+              }
+            });
+    east.pass(2);
+    east.site.write("a", "y");
+    east.pass(10);
+    east.site.set("a", "remote.log.copy.disable", "true");
+    east.pass(10);
+    east.awaitRows("a", 3);
+    east.site.set("a", "table.enable", "false");
+    east.pass(10);
+
+    TableSite west = new TableSite(simulation, "west", 1);
+    assertThat(west.restoreWithNotes(east, -1))
+        .anyMatch(note -> note.contains("lacks the rows of partition 0, offsets 1 to 2,"));
+    west.site.set("a", "table.enable", "true");
+    west.awaitRows("a", 2);
+    assertThat(west.rows("a")).containsExactly("0@0=x", "0@2=y");
+  }
+
+  @Test
   void theTableOfAMirrorHasWhatItsFailoverKeeps() {
     east.site.create("a", 1);
     TableSite west = new TableSite(simulation, "west", 1);

@@ -177,11 +177,15 @@ final class TableSite {
 
   /// @param untilMs -1 for the newest state
   void restoreFrom(TableSite other, long untilMs) {
+    var _ = restoreWithNotes(other, untilMs);
+  }
+
+  List<String> restoreWithNotes(TableSite other, long untilMs) {
     var request =
         RestoreClusterRequest.builder()
             .url(other.store.address().toString())
             .untilMs(untilMs)
             .build();
-    var _ = site.ask(client -> operations(client).backup().restore(request));
+    return site.ask(client -> operations(client).backup().restore(request)).notes();
   }
 }

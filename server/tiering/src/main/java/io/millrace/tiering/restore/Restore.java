@@ -68,7 +68,8 @@ public record Restore(
   public RestoreClusterResponse run(Backup.Choice choice) throws IOException, InterruptedException {
     Uuid own = checkStore(choice);
     try (Backup backup = Backup.open(host, choice, own)) {
-      RestorePlan plan = RestorePlan.of(backup, defaultsAfter(backup));
+      Config broker = defaultsAfter(backup);
+      RestorePlan plan = RestorePlan.of(backup, broker);
       List<RestorePlan.RestoredTopic> missing = missing(plan, backup);
       LOG.info(
           "Restoring {} topics from archive {} at {}",
@@ -92,7 +93,9 @@ public record Restore(
         Uuid id = topic.topic().id();
         create(topic, keepsIds && !isOfAnotherTopic(id, backup) ? id : newId(id), backup);
       }
-      commit(new RestoredTables(backup, host.entropy()).withoutTopics(plan));
+      RestoredTables tables = new RestoredTables(backup, host.entropy());
+      plan.topics().forEach(topic -> tables.noteUnreadRows(topic, broker));
+      commit(tables.withoutTopics(plan));
       commit(List.of(ArchiveRecord.builder().build()));
       RestorePlan created = new RestorePlan(missing, List.of());
       return RestoreClusterResponse.builder()

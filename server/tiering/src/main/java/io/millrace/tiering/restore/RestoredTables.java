@@ -2,8 +2,12 @@ package io.millrace.tiering.restore;
 
 import io.millrace.host.Entropy;
 import io.millrace.metadata.archive.PartitionArchive;
+import io.millrace.metadata.config.Config;
+import io.millrace.metadata.config.TopicConfigs;
+import io.millrace.metadata.config.TopicKeys;
 import io.millrace.metadata.record.PartitionArchiveRecord.Undone;
 import io.millrace.metadata.record.TableRecord;
+import io.millrace.metadata.record.TableRecord.TableEpoch;
 import io.millrace.metadata.table.Position;
 import io.millrace.protocol.Uuid;
 import java.util.ArrayList;
@@ -18,6 +22,29 @@ record RestoredTables(Backup backup, Entropy entropy) {
   /// The table of a topic, without the records that the restored topic lacks or has aborted.
   Optional<TableRecord> of(RestorePlan.RestoredTopic topic, Uuid newId) {
     return backup.image().tables().ofTopic(topic.topic().id()).map(each -> cut(each, topic, newId));
+  }
+
+  /// A table is cut at the first transaction that the restore aborts, and reads the later records
+  /// again. A paused table does not, so the operator has to know.
+  void noteUnreadRows(RestorePlan.RestoredTopic topic, Config broker) {
+    TableRecord table = backup.image().tables().ofTopic(topic.topic().id()).orElse(null);
+    if (table == null
+        || TopicConfigs.effective(broker, topic.settings()).get(TopicKeys.TABLE_ENABLE)) {
+      return;
+    }
+    for (TableRecord.TablePartition each : table.partitions()) {
+      PartitionArchive restored = topic.partitions().get(each.index());
+      long from = agreedEnd(table, each.index(), restored);
+      long read = each.epochs().stream().mapToLong(TableEpoch::endOffset).max().orElse(0);
+      long to = Math.min(read, restored.restored().end());
+      if (from < to) {
+        backup
+            .findings()
+            .note(
+                "Topic '%s' has a paused table that lacks the rows of partition %d, offsets %d to %d, where a transaction was open. Set table.enable=true before retention deletes the records"
+                    .formatted(topic.topic().name(), each.index(), from, to - 1));
+      }
+    }
   }
 
   private TableRecord cut(TableRecord table, RestorePlan.RestoredTopic topic, Uuid newId) {
