@@ -94,6 +94,17 @@ final class EngineLog {
     }
   }
 
+  /// Names the file of [StoredVoters] if it is damaged. For an engine that has failed to start.
+  static void verifyVoters(Disk disk, Path directory) throws IOException {
+    Path current = directory.resolve("current");
+    List<ByteBuffer> entries = entries(disk, directory);
+    try {
+      var _ = Peers.voters(StoredVoters.verify(disk, current, entries));
+    } catch (InvalidProtocolBufferException | RuntimeException e) {
+      throw refused(current.resolve(StoredVoters.NAME) + " is damaged: " + e.getMessage());
+    }
+  }
+
   /// Reads the entries of a log that was repaired, in order.
   static List<ByteBuffer> entries(Disk disk, Path directory) throws IOException {
     EngineLog log = new EngineLog(disk, directory, -1);

@@ -524,11 +524,12 @@ public final class RatisMetadataLog implements MetadataLog {
       var _ = log.updateCommitIndex(committed, division().getInfo().getCurrentTerm(), false);
     } catch (IOException | RuntimeException e) {
       halt();
-      throw e instanceof IOException failure
-          ? failure
-          : new IOException(
-              "the metadata quorum in " + settings.directory() + " cannot start: " + e.getMessage(),
-              e);
+      if (e instanceof IOException failure) {
+        throw failure;
+      }
+      EngineLog.verifyVoters(host.disk(), engine);
+      throw new IOException(
+          "the metadata quorum in " + settings.directory() + " cannot start: " + e.getMessage(), e);
     }
     addresses.begin(division().getRaftConf());
     quorum =

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.host.Deadline;
 import io.millrace.metadata.CommandFailedException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,6 +125,18 @@ final class SnapshotOverlapTest {
     Path file = settings.directory().resolve(settings.groupId() + "/current/raft-meta.conf");
     quorum.kill(3);
     Files.writeString(file, content);
+
+    assertThatThrownBy(() -> quorum.start(3, List.of()))
+        .hasMessageContainingAll(file + " is damaged", QuorumDirectory.REMEDY);
+  }
+
+  @Test
+  void aFileOfVotersWithADamagedIdIsNamed() throws Exception {
+    QuorumSettings settings = quorum.settings(3, List.of());
+    Path file = settings.directory().resolve(settings.groupId() + "/current/raft-meta.conf");
+    quorum.kill(3);
+    String intact = Files.readString(file, StandardCharsets.ISO_8859_1);
+    Files.writeString(file, intact.replace("1:A", "1;A"), StandardCharsets.ISO_8859_1);
 
     assertThatThrownBy(() -> quorum.start(3, List.of()))
         .hasMessageContainingAll(file + " is damaged", QuorumDirectory.REMEDY);

@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +42,7 @@ public final class StoredVoters {
     if (!disk.exists(current.resolve(NAME))) {
       return;
     }
-    LogEntryProto stored =
-        LogEntryProto.parseFrom(CheckedFile.readAll(disk, current.resolve(NAME)));
-    if (!stored.hasConfigurationEntry()) {
-      throw new InvalidProtocolBufferException("it has no voters");
-    }
+    LogEntryProto stored = read(disk, current);
     long index = stored.getIndex();
     if (index <= inSnapshot) {
       return;
@@ -58,6 +57,38 @@ public final class StoredVoters {
       byte[] bytes = stored.toBuilder().setIndex(index).build().toByteArray();
       CheckedFile.replace(disk, current, NAME, ByteBuffer.wrap(bytes));
     }
+  }
+
+  /// Returns the nodes in a file that was repaired. The file has no checksum.
+  ///
+  /// @throws InvalidProtocolBufferException if the log has other voters at its index
+  public static List<RaftPeer> verify(Disk disk, Path current, List<ByteBuffer> entries)
+      throws IOException {
+    if (!disk.exists(current.resolve(NAME))) {
+      return List.of();
+    }
+    LogEntryProto stored = read(disk, current);
+    RaftConfigurationProto voters = stored.getConfigurationEntry();
+    if (!configurations(entries).getOrDefault(stored.getIndex(), voters).equals(voters)) {
+      throw new InvalidProtocolBufferException(
+          "it differs from entry " + stored.getIndex() + " of the log");
+    }
+    return Stream.of(
+            voters.getPeersList(),
+            voters.getOldPeersList(),
+            voters.getListenersList(),
+            voters.getOldListenersList())
+        .flatMap(peers -> ProtoUtils.toRaftPeers(peers).stream())
+        .toList();
+  }
+
+  private static LogEntryProto read(Disk disk, Path current) throws IOException {
+    LogEntryProto stored =
+        LogEntryProto.parseFrom(CheckedFile.readAll(disk, current.resolve(NAME)));
+    if (!stored.hasConfigurationEntry()) {
+      throw new InvalidProtocolBufferException("it has no voters");
+    }
+    return stored;
   }
 
   private static Map<Long, RaftConfigurationProto> configurations(List<ByteBuffer> entries)
