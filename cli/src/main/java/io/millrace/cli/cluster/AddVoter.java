@@ -4,12 +4,9 @@ import io.millrace.host.Net;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.protocol.message.DescribeQuorumResponse;
 import io.millrace.protocol.message.ErrorCode;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.List;
@@ -24,7 +21,6 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class AddVoter extends AdminCommand {
   private static final int MAX_POLLS = 20;
-  private static final int MAX_LOST_CONNECTIONS = 2;
 
   /// Together about four minutes.
   private static final int MAX_ATTEMPTS = 30;
@@ -67,10 +63,15 @@ final class AddVoter extends AdminCommand {
       throws IOException, InterruptedException {
     boolean wasStarting = false;
     boolean hasWaited = false;
-    int lostConnections = 0;
     for (int attempt = 1; ; attempt++) {
       try {
-        client.addVoter(id, address);
+        var _ =
+            new Retries(err)
+                .despiteLostNodes(
+                    () -> {
+                      client.addVoter(id, address);
+                      return true;
+                    });
         return;
       } catch (ClusterOperations.RefusedException e) {
         // The protocol has no error code for this.
@@ -87,7 +88,7 @@ final class AddVoter extends AdminCommand {
             String.valueOf(e.getMessage()).contains("have not tried to connect");
         // The start may also end just before the request does.
         if (!e.isTemporary()
-            || !(isStarting || wasStarting || awaitsHeartbeats || attempt == 1 + lostConnections)
+            || !(isStarting || wasStarting || awaitsHeartbeats || attempt == 1)
             || attempt == MAX_ATTEMPTS) {
           throw e;
         }
@@ -101,15 +102,6 @@ final class AddVoter extends AdminCommand {
           err.flush();
         }
         wasStarting = isStarting || awaitsHeartbeats;
-        Retries.pause();
-      } catch (EOFException | SocketException e) {
-        // After a refused connection, the client has tried all bootstrap addresses.
-        if (e instanceof ConnectException
-            || ++lostConnections > MAX_LOST_CONNECTIONS
-            || attempt == MAX_ATTEMPTS) {
-          throw e;
-        }
-        Retries.report(err, e);
         Retries.pause();
       }
     }

@@ -19,13 +19,15 @@ final class RemoveVoter extends AdminCommand {
   private int node;
 
   @Override
-  protected void run(ClusterOperations client, PrintWriter out) throws IOException {
+  protected void run(ClusterOperations client, PrintWriter out)
+      throws IOException, InterruptedException {
     List<Integer> voters = voters(client);
     if (!voters.contains(node)) {
       throw new IOException("node %d is not a voter; the voters are %s".formatted(node, voters));
     }
     // A broker repeats the request after an election, and may then find the voter gone.
-    if (!client.removeVoter(node) && voters(client).contains(node)) {
+    if (!retries().despiteLostNodes(() -> client.removeVoter(node))
+        && voters(client).contains(node)) {
       throw new IOException("node %d is still a voter: run this command again".formatted(node));
     }
     out.println(outcome(client, node, voters));

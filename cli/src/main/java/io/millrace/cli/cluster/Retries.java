@@ -1,15 +1,20 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.connection.NoResponseException;
 import io.millrace.ops.cluster.ClusterOperations;
 import io.millrace.schema.text.Printable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.ConnectException;
+import java.net.SocketException;
 import java.time.Duration;
 
 /// Repeats the requests of a long operation while nodes restart or a controller is elected.
 final class Retries {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final int MAX_LOST_NODES = 2;
 
   private final PrintWriter err;
 
@@ -37,7 +42,7 @@ final class Retries {
           throw e;
         }
         if (isFirst) {
-          report(err, e);
+          report(e);
         }
         pause();
       }
@@ -53,7 +58,23 @@ final class Retries {
             });
   }
 
-  static void report(PrintWriter err, IOException failure) {
+  /// Repeats a request only if its node dies or hangs, so that a wrong address fails quickly.
+  <T> T despiteLostNodes(Request<T> request) throws IOException, InterruptedException {
+    for (int lost = 0; ; lost++) {
+      try {
+        return request.send();
+      } catch (EOFException | SocketException | NoResponseException e) {
+        // After a refused connection, the client has tried all bootstrap addresses.
+        if (e instanceof ConnectException || lost == MAX_LOST_NODES) {
+          throw e;
+        }
+        report(e);
+        pause();
+      }
+    }
+  }
+
+  private void report(IOException failure) {
     err.println("millrace: " + Printable.message(failure.getMessage()) + "; trying again");
     err.flush();
   }
