@@ -108,6 +108,20 @@ public final class TestJvm implements TestExecutionListener {
 
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+    failOnException(name(test), () -> judge(test, result));
+  }
+
+  /// JUnit only logs what a listener throws, and the JVM ignores it in a handler. The methods of a
+  /// test's exception can throw anything.
+  private void failOnException(String name, Runnable judgement) {
+    try {
+      judgement.run();
+    } catch (Throwable e) {
+      fail(0, name, "Its result cannot be printed: " + e.getClass().getName());
+    }
+  }
+
+  private void judge(TestIdentifier test, TestExecutionResult result) {
     long now = System.nanoTime();
     long millis = (now - starts.getOrDefault(test.getUniqueId(), now)) / 1_000_000;
     switch (result.getStatus()) {
@@ -162,11 +176,15 @@ public final class TestJvm implements TestExecutionListener {
   /// exceptions are only logged, because threads of clients end with them when a broker is killed.
   private void threadEnded(Thread thread, Throwable failure) {
     String name = "thread '" + thread.getName() + "'";
-    if (hasAssertion(failure, Collections.newSetFromMap(new IdentityHashMap<>()))) {
-      fail(0, name, stackTrace(failure));
-    } else {
-      System.err.println("Exception in " + name + " " + stackTrace(failure));
-    }
+    failOnException(
+        name,
+        () -> {
+          if (hasAssertion(failure, Collections.newSetFromMap(new IdentityHashMap<>()))) {
+            fail(0, name, stackTrace(failure));
+          } else {
+            System.err.println("Exception in " + name + " " + stackTrace(failure));
+          }
+        });
   }
 
   /// The cause of an abort does not count: AssertJ puts the unmet assumption there.
@@ -217,7 +235,6 @@ public final class TestJvm implements TestExecutionListener {
     try {
       failure.printStackTrace(new PrintWriter(text));
     } catch (RuntimeException | StackOverflowError e) {
-      // JUnit only logs what a listener throws, so the failure would not count.
       text.append(failure.getClass().getName()).append(" cannot be printed: ").append(e.toString());
     }
     return text.toString();

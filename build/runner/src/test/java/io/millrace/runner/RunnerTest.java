@@ -101,6 +101,18 @@ final class RunnerTest {
   }
 
   @Test
+  void aFailureWhoseMessageThrowsCounts() throws Exception {
+    compile(
+        "OneTest",
+        "static class Mute extends AssertionError { public String getMessage() { throw new LinkageError(); } }"
+            + " @Test void here() { throw new Mute(); }"
+            + " @Test void there() throws Exception { Thread.ofVirtual().name('other').start(this::here).join(); }");
+    Result result = run("default");
+    assertThat(result.exitCode).isEqualTo(1);
+    assertThat(result.output).contains("OneTest#here", "thread 'other'");
+  }
+
+  @Test
   void aSuppressedAssertionAndAFactoryWithoutTestsCount() throws Exception {
     compile(
         "OneTest",
