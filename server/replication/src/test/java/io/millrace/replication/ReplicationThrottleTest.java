@@ -97,7 +97,7 @@ final class ReplicationThrottleTest {
           partitions.add(led);
           FetchSession session =
               new FetchSessions(logs.host, 1, partitions, _ -> ErrorCode.NOT_LEADER_OR_FOLLOWER)
-                  .create(true, FetchReader.replica(2, 1));
+                  .create(true, FetchReader.replica(2, -1));
           PartitionKey key = PartitionKey.byId(SimulatedLogs.TOPIC_ID, 0);
           FetchLimits limits = new FetchLimits(IsolationLevel.READ_UNCOMMITTED, 1, 1 << 20, true);
           long offset = 0;
