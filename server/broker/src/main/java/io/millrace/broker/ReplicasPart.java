@@ -99,6 +99,7 @@ final class ReplicasPart implements Part {
                 isrChanges,
                 // The metadata can assign replicas before the registration's response arrives.
                 self::lastEpoch,
+                self.incarnation(),
                 self::isInTouch,
                 questions));
     assignments =

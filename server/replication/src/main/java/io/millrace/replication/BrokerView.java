@@ -37,6 +37,11 @@ public interface BrokerView {
   /// controlled shutdown, and the log directory of the replica has to be online.
   boolean isEligible(PartitionKey partition, int brokerId, long brokerEpoch);
 
+  /// Whether a fetch comes from the registered process of its broker, as far as the fetch tells.
+  default boolean isRegistered(FetchReader follower) {
+    return follower.brokerEpoch() < 0 || follower.brokerEpoch() == epoch(follower.replicaId());
+  }
+
   Optional<String> rack(int brokerId);
 
   /// Whether the controller has heard from this broker recently enough. If not, it may have

@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 ///
 /// @param brokerId the id of this broker
 /// @param brokerEpoch the epoch of its registration, -1 before it has one
+/// @param incarnation the [FetchReader#fingerprint] of its process, -1 to send none
 /// @param maxWait how long a leader waits for records (`replica.fetch.wait.max.ms`)
 /// @param minBytes the record bytes that trigger a response (`replica.fetch.min.bytes`)
 /// @param maxBytes the maximum record bytes in a response (`replica.fetch.response.max.bytes`)
@@ -18,6 +19,7 @@ import java.util.function.LongSupplier;
 public record FetcherOptions(
     int brokerId,
     LongSupplier brokerEpoch,
+    long incarnation,
     Duration maxWait,
     int minBytes,
     int maxBytes,

@@ -7,6 +7,10 @@ final class FollowerProgress {
   static final long UNKNOWN = -1;
 
   final int brokerId;
+
+  /// The [FetchReader#incarnation] of the last fetch that counted.
+  long incarnation = -1;
+
   private long endOffset = UNKNOWN;
   private long startOffset;
   private long brokerEpoch = -1;

@@ -220,6 +220,7 @@ final class FollowerSession {
                     .replicaId(options.brokerId())
                     .replicaEpoch(isStream ? brokerEpoch : options.brokerEpoch().getAsLong())
                     .build())
+            .incarnation(options.incarnation())
             .stream(isStream || epoch == 0 ? 1 : -1)
             .maxWaitMs(maxWaitMs(now))
             .minBytes(options.minBytes())

@@ -467,8 +467,8 @@ public final class LedPartition implements HostedPartition {
   /// Records the fetch of a follower whose log matches this one up to its fetch offset.
   ///
   /// Returns `UNKNOWN_LEADER_EPOCH` if no replica is known on that broker, and
-  /// `NOT_LEADER_OR_FOLLOWER` if the metadata does not show the broker epoch of the fetch
-  /// (KIP-903). Such a fetch does not count: it may come from a copy of the cluster.
+  /// `NOT_LEADER_OR_FOLLOWER` if the metadata does not show the broker epoch (KIP-903) and the
+  /// incarnation of the fetch. Such a fetch does not count: it may come from a copy of the cluster.
   ///
   /// @param sentOffset up to where a stream has sent records; otherwise the fetch offset
   ErrorCode onFollowerFetch(
@@ -481,12 +481,13 @@ public final class LedPartition implements HostedPartition {
       if (follower == null) {
         return ErrorCode.UNKNOWN_LEADER_EPOCH;
       }
-      boolean isNewEpoch =
-          reader.brokerEpoch() >= 0 && reader.brokerEpoch() != follower.brokerEpoch();
-      if (closed
-          || (isNewEpoch && reader.brokerEpoch() != context.brokers().epoch(reader.replicaId()))) {
+      boolean isKnown =
+          reader.brokerEpoch() == follower.brokerEpoch()
+              && reader.incarnation() == follower.incarnation;
+      if (closed || !(isKnown || context.brokers().isRegistered(reader))) {
         return ErrorCode.NOT_LEADER_OR_FOLLOWER;
       }
+      follower.incarnation = reader.incarnation();
       endQuiet();
       if (logStartOffset != follower.startOffset()) {
         advanced.signalAll();

@@ -41,6 +41,7 @@ final class FollowerSessionTest {
                   new FetcherOptions(
                       0,
                       () -> 1,
+                      -1,
                       Duration.ofMillis(500),
                       1,
                       RESPONSE_BYTES,

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 final class InSyncReplicasTest implements BrokerView, IsrChanges {
   private static final int EPOCH = 5;
+  private static final long OTHER_PROCESS = 77;
 
   private final SimulatedLogs logs = new SimulatedLogs(7);
   private final List<Proposal> proposals = new ArrayList<>();
@@ -451,6 +452,12 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
               .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
           assertThat(led.highWatermark()).isZero();
 
+          assertThat(fetch(led, 1, 0)).isEqualTo(ErrorCode.NONE);
+          assertThat(report(led, FetchReader.replica(1, 101, OTHER_PROCESS), 3, 0))
+              .as("the copy has assigned the same epoch")
+              .isEqualTo(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+          assertThat(led.highWatermark()).isZero();
+
           assertThat(fetch(led, 1, 3)).isEqualTo(ErrorCode.NONE);
           assertThat(led.highWatermark()).isEqualTo(3);
         });
@@ -678,6 +685,11 @@ final class InSyncReplicasTest implements BrokerView, IsrChanges {
   @Override
   public long epoch(int brokerId) {
     return brokerId == 0 ? 1000 : 100 + brokerId;
+  }
+
+  @Override
+  public boolean isRegistered(FetchReader follower) {
+    return BrokerView.super.isRegistered(follower) && follower.incarnation() != OTHER_PROCESS;
   }
 
   @Override

@@ -80,7 +80,15 @@ final class LeaderFetcherTest {
   private void fetch(LeaderConnections leader, Duration time) {
     var options =
         new FetcherOptions(
-            0, () -> 1, Duration.ofMillis(500), 1, 1 << 20, 1 << 20, Duration.ofSeconds(1), true);
+            0,
+            () -> 1,
+            -1,
+            Duration.ofMillis(500),
+            1,
+            1 << 20,
+            1 << 20,
+            Duration.ofSeconds(1),
+            true);
     var registration =
         new PartitionRegistration(1, 4, 0, List.of(0, 1), List.of(1), PartitionRegistration.NEVER);
     logs.run(

@@ -66,6 +66,7 @@ final class SimulatedBroker {
               new FetcherOptions(
                   id,
                   () -> epoch,
+                  -1,
                   Duration.ofMillis(100),
                   1,
                   1 << 20,

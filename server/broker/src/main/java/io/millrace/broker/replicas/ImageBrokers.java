@@ -7,6 +7,7 @@ import io.millrace.metadata.Topic;
 import io.millrace.protocol.TopicPartition;
 import io.millrace.protocol.Uuid;
 import io.millrace.replication.BrokerView;
+import io.millrace.replication.FetchReader;
 import io.millrace.replication.PartitionKey;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -42,6 +43,18 @@ final class ImageBrokers implements BrokerView {
             .impairment(brokerId, directory, topic.map(Topic::name).orElse(""))
             .stallsCommits()
         && (brokerEpoch < 0 || epoch(brokerId) == brokerEpoch);
+  }
+
+  @Override
+  public boolean isRegistered(FetchReader follower) {
+    return BrokerView.super.isRegistered(follower)
+        && (follower.incarnation() < 0
+            || metadata
+                .committed()
+                .broker(follower.replicaId())
+                .filter(
+                    each -> FetchReader.fingerprint(each.incarnationId()) == follower.incarnation())
+                .isPresent());
   }
 
   @Override

@@ -6,6 +6,8 @@ import io.millrace.host.Periodic;
 import io.millrace.listeners.settings.BrokerSettings;
 import io.millrace.metadata.config.BrokerKeys;
 import io.millrace.metadata.config.Config;
+import io.millrace.protocol.Uuid;
+import io.millrace.replication.FetchReader;
 import io.millrace.replication.FetcherOptions;
 import io.millrace.replication.IsrChanges;
 import io.millrace.replication.LeaderConnections;
@@ -39,11 +41,13 @@ public final class Replication implements Closeable {
   /// Connections to other nodes.
   ///
   /// @param brokerEpoch the epoch of this broker, -1 before it has registered
+  /// @param incarnation the id with which this process registers
   /// @param inTouch whether the controller has received a heartbeat of this broker lately
   public record Channels(
       LeaderConnections leaders,
       IsrChanges controller,
       LongSupplier brokerEpoch,
+      Uuid incarnation,
       BooleanSupplier inTouch,
       EpochQuestions questions) {}
 
@@ -72,6 +76,7 @@ public final class Replication implements Closeable {
             new FetcherOptions(
                 settings.nodeId(),
                 ways.brokerEpoch(),
+                FetchReader.fingerprint(ways.incarnation()),
                 config.get(BrokerKeys.REPLICA_FETCH_WAIT_MAX_MS),
                 config.get(BrokerKeys.REPLICA_FETCH_MIN_BYTES),
                 config.get(BrokerKeys.REPLICA_FETCH_RESPONSE_MAX_BYTES),

@@ -222,7 +222,8 @@ public final class FetchHandler implements ApiHandler<FetchRequest> {
   private static FetchReader reader(FetchRequest request, short version) {
     int replicaId = Followers.idOf(request);
     if (replicaId >= 0) {
-      return FetchReader.replica(replicaId, request.replicaState().replicaEpoch())
+      return FetchReader.replica(
+              replicaId, request.replicaState().replicaEpoch(), request.incarnation())
           .withStream(request.stream() > 0);
     }
     if (request.emptyBatches() > 0) {
