@@ -78,7 +78,11 @@ final class SessionTable {
     Duration timeout = settings.sessionTimeout();
     return remote.size() > 1
         && remote.stream().anyMatch(each -> each.isOver(nowNanos, timeout))
-        && remote.stream().allMatch(each -> each.isOver(nowNanos, timeout.dividedBy(2)));
+        && sessions.values().stream()
+            // The heartbeat of a fenced broker also shows that this controller can be reached.
+            .filter(each -> each.brokerId != settings.nodeId())
+            .filter(each -> each.beatCount > 0 || isInService(image, each))
+            .allMatch(each -> each.isOver(nowNanos, timeout.dividedBy(2)));
   }
 
   /// Gives every broker another session timeout.

@@ -292,6 +292,25 @@ class BrokerSessionsTest {
   }
 
   @Test
+  void aControllerThatAFencedBrokerReachesDoesNotResign() {
+    AtomicInteger resignations = new AtomicInteger();
+    successor = resignations::incrementAndGet;
+    run(
+        (runtime, sessions) -> {
+          register(sessions, 3);
+          register(sessions, 4);
+          beat(runtime, sessions, TIMEOUT, 3, 4);
+
+          sessions.onLeading(1);
+          register(sessions, 2);
+          beat(runtime, sessions, TIMEOUT.plus(INTERVAL.multipliedBy(2)), 2);
+
+          assertThat(resignations).hasValue(0);
+          assertThat(isFenced(runtime, 2)).isFalse();
+        });
+  }
+
+  @Test
   void aBrokerThatPausesIsFencedWhenItsSessionEndsAndComesBack() {
     run(
         (runtime, sessions) -> {
