@@ -42,7 +42,8 @@ public enum Excuse {
   COUNTED_BY_TABLE,
   /// A group reads the record again, because its last commit is reported as lost.
   LOST_COMMIT,
-  /// A restore has said that this group reads this topic from its start.
+  /// A restore has said that this group reads this topic from its start, or that a table reads this
+  /// record again.
   RESET_BY_RESTORE,
   /// The record of a schema is reported as lost.
   LOST_SCHEMA,

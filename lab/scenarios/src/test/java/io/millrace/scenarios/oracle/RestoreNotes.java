@@ -16,7 +16,7 @@ public record RestoreNotes(List<String> lines, Ranges restored) {
 
   private static final Pattern UNREAD_ROWS =
       Pattern.compile(
-          "Topic '(.+)' has a paused table that lacks the rows of partition (\\d+), offsets (\\d+) to (\\d+)");
+          "Topic '(.+)' has a table that lacks the rows of partition (\\d+), offsets (\\d+) to (\\d+)");
 
   public interface Ranges {
     OffsetRange of(Uuid topicId, int partition);
@@ -39,7 +39,7 @@ public record RestoreNotes(List<String> lines, Ranges restored) {
         .anyMatch(name -> has("Group '%s' reads topic '%s' from its start".formatted(group, name)));
   }
 
-  /// Whether a note names the record among those whose rows a paused table has to read again.
+  /// Whether a note names the record among those whose rows a table has to read again.
   boolean namesRow(TopicLedger topic, Entry entry) {
     long offset = entry.offset < 0 ? entry.seenOffset : entry.offset;
     return lines.stream()
@@ -50,7 +50,9 @@ public record RestoreNotes(List<String> lines, Ranges restored) {
                     && topic.names.contains(note.group(1))
                     && Integer.parseInt(note.group(2)) == entry.partition
                     && Long.parseLong(note.group(3)) <= offset
-                    && offset <= Long.parseLong(note.group(4)));
+                    && offset <= Long.parseLong(note.group(4))
+                    && topic.mayHaveTransactionAt(entry.partition, Long.parseLong(note.group(3)))
+                    && offset < restored.of(topic.id, entry.partition).to());
   }
 
   /// @param horizonNanos the restored time

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.protocol.Uuid;
 import io.millrace.scenarios.oracle.GroupAudit.Position;
+import io.millrace.storage.file.OffsetRange;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -103,26 +106,37 @@ final class RewoundPromisesTest {
   }
 
   @Test
-  void theRowsOfAPausedTableBesideThoseThatARestoreHasNamed() {
-    TableHistory tables = new TableHistory(history.ledger);
-    tables.check(
-        Map.of(history.topic.id, List.of(history.row(0, 0), history.row(1, 1), history.row(2, 2))));
-    String note =
-        "Topic 'keyed0' has a paused table that lacks the rows of partition 0, offsets 1 to 1";
-    long now = rewindToNow().nanos();
-    tables.onRewind(
-        new Rewind(now, now, true, new RestoreNotes(List.of(note), RestoreNotes.NONE.restored())));
+  void theRowsOfATableBesideThoseThatARestoreHasNamed() {
+    history.transact(4, false);
+    history.write("e");
 
-    for (long kept : new long[] {0, 2}) {
-      assertThatThrownBy(
-              () -> tables.check(Map.of(history.topic.id, List.of(history.row(kept, kept)))))
-          .hasMessageContaining("has lost the row");
-    }
-    assertThatCode(
-            () ->
-                tables.check(
-                    Map.of(history.topic.id, List.of(history.row(0, 0), history.row(2, 2)))))
-        .doesNotThrowAnyException();
+    assertThatCode(() -> checkAfterNote("4 to 6", 8, 3, 7)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> checkAfterNote("4 to 6", 8, 3)).hasMessageContaining("lost the row");
+    assertThatThrownBy(() -> checkAfterNote("4 to 6", 8, 7)).hasMessageContaining("lost the row");
+    assertThatThrownBy(() -> checkAfterNote("3 to 6", 8, 7))
+        .as("no transaction begins there")
+        .hasMessageContaining("lost the row");
+    assertThatThrownBy(() -> checkAfterNote("4 to 6", 0, 3, 7))
+        .as("the restored topic is a namesake")
+        .hasMessageContaining("lost the row");
+  }
+
+  /// The table had the rows 3, 4, 6 and 7.
+  private void checkAfterNote(String offsets, long restoredEnd, long... rowsLeft) {
+    TableHistory tables = new TableHistory(history.ledger);
+    tables.check(rows(3, 4, 6, 7));
+    String note = "Topic 'keyed0' has a table that lacks the rows of partition 0, offsets ";
+    var notes =
+        new RestoreNotes(List.of(note + offsets), (_, _) -> new OffsetRange(0, restoredEnd));
+    long now = rewindToNow().nanos();
+    tables.onRewind(new Rewind(now, now, true, notes));
+    tables.check(rows(rowsLeft));
+  }
+
+  private Map<Uuid, List<TableAudit.Row>> rows(long... offsets) {
+    return Map.of(
+        history.topic.id,
+        LongStream.of(offsets).mapToObj(each -> history.row(each, each)).toList());
   }
 
   @Test

@@ -70,9 +70,16 @@ public final class TableHistory {
       seen.keySet()
           .removeIf(id -> !rewind.isWhole() && ledger.topic(id).deletedNanos != Entry.NEVER);
       restored.addAll(seen.keySet());
-      seen.forEach(
-          (id, rows) ->
-              rows.keySet().removeIf(entry -> rewind.notes().namesRow(ledger.topic(id), entry)));
+      seen.forEach((id, rows) -> excuseNamed(rewind.notes(), ledger.topic(id), rows.keySet()));
+    }
+  }
+
+  private void excuseNamed(RestoreNotes notes, TopicLedger topic, Set<Entry> rows) {
+    for (Entry entry : List.copyOf(rows)) {
+      if (notes.namesRow(topic, entry)) {
+        ledger.excuses().count("table", entry.id, Excuse.RESET_BY_RESTORE);
+        rows.remove(entry);
+      }
     }
   }
 }

@@ -395,6 +395,13 @@ public final class TopicLedger {
                                 && isPastRetention(each, latestMs)));
   }
 
+  boolean mayHaveTransactionAt(int partition, long offset) {
+    return entries.stream()
+        .filter(each -> each.isTransactional)
+        .anyMatch(
+            each -> each.offset < 0 || (each.partition == partition && each.offset == offset));
+  }
+
   /// The records in a range of offsets that the cluster has acknowledged or shown.
   List<Entry> due(int partition, long from, long to) {
     return entries.stream()

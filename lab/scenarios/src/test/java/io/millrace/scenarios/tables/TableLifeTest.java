@@ -15,6 +15,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A table beside the deletion, the restore and the mirror of its topic.
 @Tag("slow")
@@ -156,8 +158,9 @@ final class TableLifeTest {
     east.awaitRows("a", 14);
   }
 
-  @Test
-  void aRestoreNamesTheRowsThatAPausedTableHasToReadAgain() {
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "false"})
+  void aRestoreNamesTheRowsThatATableHasToReadAgain(String isEnabled) {
     east.create("a", 1, "remote.storage.enable", "true");
     east.site.write("a", "x");
     var host = simulation.host("transactions");
@@ -183,7 +186,7 @@ final class TableLifeTest {
     east.site.set("a", "remote.log.copy.disable", "true");
     east.pass(10);
     east.awaitRows("a", 3);
-    east.site.set("a", "table.enable", "false");
+    east.site.set("a", "table.enable", isEnabled);
     east.pass(10);
 
     TableSite west = new TableSite(simulation, "west", 1);

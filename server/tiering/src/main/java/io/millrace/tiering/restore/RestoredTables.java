@@ -25,13 +25,16 @@ record RestoredTables(Backup backup, Entropy entropy) {
   }
 
   /// A table is cut at the first transaction that the restore aborts, and reads the later records
-  /// again. A paused table does not, so the operator has to know.
+  /// again. Some may be gone by then, and rows do not name their producers, so all are named.
   void noteUnreadRows(RestorePlan.RestoredTopic topic, Config broker) {
     TableRecord table = backup.image().tables().ofTopic(topic.topic().id()).orElse(null);
-    if (table == null
-        || TopicConfigs.effective(broker, topic.settings()).get(TopicKeys.TABLE_ENABLE)) {
+    if (table == null) {
       return;
     }
+    String ifPaused =
+        TopicConfigs.effective(broker, topic.settings()).get(TopicKeys.TABLE_ENABLE)
+            ? ""
+            : ". The table is paused: set table.enable=true";
     for (TableRecord.TablePartition each : table.partitions()) {
       PartitionArchive restored = topic.partitions().get(each.index());
       long from = agreedEnd(table, each.index(), restored);
@@ -41,8 +44,14 @@ record RestoredTables(Backup backup, Entropy entropy) {
         backup
             .findings()
             .note(
-                "Topic '%s' has a paused table that lacks the rows of partition %d, offsets %d to %d, where a transaction was open. Set table.enable=true before retention deletes the records"
-                    .formatted(topic.topic().name(), each.index(), from, to - 1));
+                "Topic '%s' has a table that lacks the rows of partition %d, offsets %d to %d, where a transaction was open. It reads these records again. Of those that are compacted or deleted, only %s has the rows%s"
+                    .formatted(
+                        topic.topic().name(),
+                        each.index(),
+                        from,
+                        to - 1,
+                        table.location(),
+                        ifPaused));
       }
     }
   }
