@@ -21,13 +21,13 @@ final class RemoveVoter extends AdminCommand {
   @Override
   protected void run(ClusterOperations client, PrintWriter out)
       throws IOException, InterruptedException {
-    List<Integer> voters = voters(client);
+    List<Integer> voters = retries().despiteLostNodes(() -> voters(client));
     if (!voters.contains(node)) {
       throw new IOException("node %d is not a voter; the voters are %s".formatted(node, voters));
     }
     // A broker repeats the request after an election, and may then find the voter gone.
     if (!retries().despiteLostNodes(() -> client.removeVoter(node))
-        && voters(client).contains(node)) {
+        && retries().despiteLostNodes(() -> voters(client)).contains(node)) {
       throw new IOException("node %d is still a voter: run this command again".formatted(node));
     }
     out.println(outcome(client, node, voters));
