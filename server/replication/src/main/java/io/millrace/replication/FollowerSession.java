@@ -123,7 +123,8 @@ final class FollowerSession {
   /// Whether a stream has to begin again: the broker has registered again, or epochs run out.
   boolean isOutdated() {
     return isStream
-        && (brokerEpoch != options.brokerEpoch().getAsLong() || epoch > Integer.MAX_VALUE / 2);
+        && (brokerEpoch != options.self().brokerEpoch().getAsLong()
+            || epoch > Integer.MAX_VALUE / 2);
   }
 
   void add(FollowerSlot slot) {
@@ -209,7 +210,7 @@ final class FollowerSession {
       return null;
     }
     if (epoch == 0) {
-      brokerEpoch = options.brokerEpoch().getAsLong();
+      brokerEpoch = options.self().brokerEpoch().getAsLong();
     }
     keepAlive = Deadline.after(now, KEEP_ALIVE);
     FetchRequest request =
@@ -217,10 +218,10 @@ final class FollowerSession {
             .drain()
             .replicaState(
                 FetchRequest.ReplicaState.builder()
-                    .replicaId(options.brokerId())
-                    .replicaEpoch(isStream ? brokerEpoch : options.brokerEpoch().getAsLong())
+                    .replicaId(options.self().brokerId())
+                    .replicaEpoch(isStream ? brokerEpoch : options.self().brokerEpoch().getAsLong())
                     .build())
-            .incarnation(options.incarnation())
+            .incarnation(options.self().incarnation())
             .stream(isStream || epoch == 0 ? 1 : -1)
             .maxWaitMs(maxWaitMs(now))
             .minBytes(options.minBytes())

@@ -39,9 +39,7 @@ final class FollowerSessionTest {
           var session =
               new FollowerSession(
                   new FetcherOptions(
-                      0,
-                      () -> 1,
-                      -1,
+                      new FetcherOptions.Identity(0, () -> 1, -1),
                       Duration.ofMillis(500),
                       1,
                       RESPONSE_BYTES,

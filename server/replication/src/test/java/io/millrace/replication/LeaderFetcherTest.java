@@ -80,9 +80,7 @@ final class LeaderFetcherTest {
   private void fetch(LeaderConnections leader, Duration time) {
     var options =
         new FetcherOptions(
-            0,
-            () -> 1,
-            -1,
+            new FetcherOptions.Identity(0, () -> 1, -1),
             Duration.ofMillis(500),
             1,
             1 << 20,

@@ -38,7 +38,13 @@ final class ReplicationThrottleTest {
 
   private static final FetcherOptions OPTIONS =
       new FetcherOptions(
-          0, () -> 1, -1, MAX_WAIT, 1, 1 << 20, BATCH_BYTES, Duration.ofSeconds(1), true);
+          new FetcherOptions.Identity(0, () -> 1, -1),
+          MAX_WAIT,
+          1,
+          1 << 20,
+          BATCH_BYTES,
+          Duration.ofSeconds(1),
+          true);
 
   private final SimulatedLogs logs = new SimulatedLogs(12);
   private final ReplicationThrottle throttle = new ReplicationThrottle(logs.host.clock());
@@ -155,7 +161,13 @@ final class ReplicationThrottleTest {
   void manyThrottledPartitionsTakeTurnsWithinOneResponse() {
     FetcherOptions options =
         new FetcherOptions(
-            0, () -> 1, -1, MAX_WAIT, 1, RATE, BATCH_BYTES, Duration.ofSeconds(1), true);
+            new FetcherOptions.Identity(0, () -> 1, -1),
+            MAX_WAIT,
+            1,
+            RATE,
+            BATCH_BYTES,
+            Duration.ofSeconds(1),
+            true);
     ReplicaFetchers fetchers = new ReplicaFetchers(logs.host, _ -> new Leader(), options);
     fetchers.throttles().configured().limitTo(RATE);
     List<FollowedPartition> followed = new ArrayList<>();

@@ -64,9 +64,7 @@ final class SimulatedBroker {
               host,
               leader -> new Connection(cluster.broker(leader)),
               new FetcherOptions(
-                  id,
-                  () -> epoch,
-                  -1,
+                  new FetcherOptions.Identity(id, () -> epoch, -1),
                   Duration.ofMillis(100),
                   1,
                   1 << 20,

@@ -74,9 +74,10 @@ public final class Replication implements Closeable {
             host,
             ways.leaders(),
             new FetcherOptions(
-                settings.nodeId(),
-                ways.brokerEpoch(),
-                FetchReader.fingerprint(ways.incarnation()),
+                new FetcherOptions.Identity(
+                    settings.nodeId(),
+                    ways.brokerEpoch(),
+                    FetchReader.fingerprint(ways.incarnation())),
                 config.get(BrokerKeys.REPLICA_FETCH_WAIT_MAX_MS),
                 config.get(BrokerKeys.REPLICA_FETCH_MIN_BYTES),
                 config.get(BrokerKeys.REPLICA_FETCH_RESPONSE_MAX_BYTES),

@@ -100,7 +100,14 @@ class LocalPartitionsTest {
             leader -> {
               throw new IOException("broker " + leader + " is not reached");
             },
-            new FetcherOptions(1, () -> 1, -1, LIMIT, 1, 1 << 20, 1 << 20, LIMIT, true)),
+            new FetcherOptions(
+                new FetcherOptions.Identity(1, () -> 1, -1),
+                LIMIT,
+                1,
+                1 << 20,
+                1 << 20,
+                LIMIT,
+                true)),
         partitions,
         List.of());
   }
